@@ -319,7 +319,8 @@ let package = Package(
     target(
       "Radiology/ImageStore",
       uses: [
-        "Bytes", "CZlib", "Client", "Digests", "DocumentKit", "Environment", "ImageKit", "Items", "OS", "ObjectStores",
+        "Bytes", "CZlib", "Client", "Dates", "Digests", "DocumentKit", "Environment", "ImageKit", "Items", "OS",
+        "ObjectStores",
         "Records", "ServiceKit", "StoreSupport", "Telemetry", logging, nioPosix,
       ]),
     target(

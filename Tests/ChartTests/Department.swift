@@ -99,13 +99,14 @@ final class Department {
     async throws
   {
     var study = StoredStudy()
-    study.patientID = visitor.number
-    study.name = "\(visitor.family)^Given\(visitor.number)"
-    study.birthDate = "19700102"
-    study.accession = "A\(number)"
+    let label = ImageLabel(
+      patientID: visitor.number, name: "\(visitor.family)^Given\(visitor.number)", birthDate: "19700102",
+      accession: "A\(number)")
     for place in 0..<series {
       study.series.append(
-        .init(uid: "1.\(place)", datastore: "d", modality: "MR", title: nil, count: 2, hasFrames: true))
+        .init(
+          label, uid: "1.\(place)", imageSet: "s\(place)", datastore: "d", modality: "MR", title: nil, count: 2,
+          hasFrames: true))
       study.intactCounts["1.\(place)"] = 2
     }
     change(&study)

@@ -21,6 +21,7 @@ package final class ImagingServer: Sendable {
   private let upkeep: ImageUpkeep
   private let imports: JobQueue
   private let reporter: StudyReporter?
+  private let follower: StudyFollower?
   private let web: RouteServer
   private let dimse: DIMSEServer
   private let logger: Logger
@@ -40,6 +41,11 @@ package final class ImagingServer: Sendable {
 
     reporter = settings.orders.map { [images] in
       StudyReporter(images: images, recorder: StudyRecorder(RecordTable($0, service.client)))
+    }
+    if let table = settings.orders, let reporter {
+      follower = StudyFollower(service, table: table, reporter: reporter, chores: chores, logger: logger)
+    } else {
+      follower = nil
     }
     upkeep = ImageUpkeep(images) { [reporter] in try await reporter?.report($0.uid, in: [$0.datastore]) }
 
@@ -69,6 +75,7 @@ package final class ImagingServer: Sendable {
     async let _ = upkeep.run(in: chores)
     async let _ = imports.run(in: chores, trouble: "import jobs wait")
     async let _ = reporter?.matchWoken(in: chores)
+    async let _ = follower?.run()
 
     let dicom = try dimse.start()
     try await web.run { [self] in

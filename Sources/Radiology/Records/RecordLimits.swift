@@ -13,6 +13,10 @@ enum RecordLimits {
   /// The patients whose orders one study is compared with.
   static let candidatesMax = 8
   static let listedSeriesMax = 200
+  /// The labels of one study that may find its order.
+  static let matchedLabelsMax = 4
+  /// The entries that the series of one study have on the review list at once.
+  static let doubtedLabelsMax = 10
   static let studyAttemptsMax = 10
   static let warningsMax: Int = 10
   /// An item has 400 KB at most.

@@ -10,6 +10,12 @@ package actor Chores {
 
   package var warnings: [String] { troubles.map { "\($0): \($1)" }.sorted() }
 
+  /// Nil ends the trouble.
+  package func note(_ trouble: String, _ error: (any Error)?) {
+    if let error, troubles[trouble] == nil { logger.warning("\(trouble)", metadata: ["reason": "\(error)"]) }
+    troubles[trouble] = error.map { "\($0)" }
+  }
+
   /// Outlasts every failure, and shows it in ``warnings``.
   package func repeating(
     _ trouble: String, pause: Duration = .seconds(1), _ round: @Sendable () async throws -> Void
@@ -17,10 +23,9 @@ package actor Chores {
     while true {
       do {
         try await round()
-        troubles[trouble] = nil
+        note(trouble, nil)
       } catch {
-        let earlier = troubles.updateValue("\(error)", forKey: trouble)
-        if earlier == nil { logger.warning("\(trouble)", metadata: ["reason": "\(error)"]) }
+        note(trouble, error)
       }
       try await TaskTimer.sleep(for: pause)
     }

@@ -12,6 +12,14 @@ Prepared prepare(std::string file, size_t bytesMax);
 
 bool areSame(StoredFile first, StoredFile second);
 
+struct Replacement {
+  // The tag has eight hexadecimal digits. The text is UTF-8, and an empty one removes the value.
+  std::string tag, vr, text;
+};
+
+// Replaces top-level values, and notes the former ones in OriginalAttributesSequence.
+void coerce(DcmDataset& set, const std::string& time, const std::vector<Replacement>& replacements);
+
 // Frames count from 1. A bound of 0 is no bound.
 std::string render(StoredFile file, size_t frame, const std::string& type, size_t widthMax, size_t heightMax);
 

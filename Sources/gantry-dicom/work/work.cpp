@@ -39,6 +39,17 @@ std::string unpacked(StoredFile file) {
   return fileOf(*file.set, explicitSyntax);
 }
 
+// The request is `coerce NOTE STORED FORM TIME`, and then three parts for each attribute.
+std::string coerced(StoredFile file, const Message& request) {
+  const bool unpacks = request[3] == "unpacked";
+  if (unpacks) file.unpack();
+  std::vector<Replacement> replacements;
+  for (size_t at = 5; at + 2 < request.size(); at += 3)
+    replacements.push_back({request[at], request[at + 1], request[at + 2]});
+  coerce(*file.set, request[4], replacements);
+  return fileOf(*file.set, unpacks ? explicitSyntax : file.note.syntax);
+}
+
 Message valueAt(const std::string& path, StoredFile file) {
   const auto* element = elementAt(*file.set, path);
   if (!element || !element->isLeaf()) return ok();
@@ -57,6 +68,7 @@ Message serve(Message request, size_t bytesMax) {
     return ok(std::move(layout), std::move(metadata), std::move(file));
   }
   if (is("unpack", 2)) return ok(unpacked(stored(1, 2)));
+  if (request[0] == "coerce" && request.size() > 5) return ok(coerced(stored(1, 2), request));
   if (is("frame", 2)) return ok(decodeFrame(request[2], Note::parse(request[1])));
   if (is("value", 3)) return valueAt(request[2], stored(1, 3));
   if (is("compare", 4)) return ok(areSame(stored(1, 3), stored(2, 4)) ? "same" : "different");

@@ -6,10 +6,12 @@ struct ImagingReviewCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "review", abstract: "Lists the studies that match no order, or decides about one.",
     discussion: """
-      STUDY is an id from the list, or a Study Instance UID. No decision changes the images.
+      STUDY is an id from the list, or a Study Instance UID. SERIES is the id of doubtful series on the list.
+      --dismiss and --undo take both. No decision changes the stored files.
       Examples:
         gantry imaging review
         gantry imaging review --assign STUDY --patient 4711 --order ACC7
+        gantry imaging review --accept SERIES
         gantry imaging review --dismiss STUDY
         gantry imaging review --undo STUDY
       """)
@@ -20,6 +22,7 @@ struct ImagingReviewCommand: AsyncParsableCommand {
   var patient: String?
   @Option(help: ArgumentHelp("Its accession, filler or placer number, or its id.", valueName: "number"))
   var order: String?
+  @Option(help: ArgumentHelp("Add these doubtful series to their study.", valueName: "series")) var accept: String?
   @Option(help: ArgumentHelp("Take this study off the list.", valueName: "study")) var dismiss: String?
   @Option(help: ArgumentHelp("Take this study off its order, or undo its dismissal.", valueName: "study"))
   var undo: String?
@@ -27,8 +30,8 @@ struct ImagingReviewCommand: AsyncParsableCommand {
   @Flag(help: "Print the list as JSON, also after a decision.") var json = false
 
   func validate() throws {
-    guard [assign, dismiss, undo].compactMap(\.self).count <= 1 else {
-      throw ValidationError("Give only one of --assign, --dismiss and --undo.")
+    guard [assign, accept, dismiss, undo].compactMap(\.self).count <= 1 else {
+      throw ValidationError("Give only one of --assign, --accept, --dismiss and --undo.")
     }
     guard (assign == nil) == (patient == nil), (assign == nil) == (order == nil) else {
       throw ValidationError("--assign, --patient and --order go together.")
@@ -51,12 +54,21 @@ struct ImagingReviewCommand: AsyncParsableCommand {
       let name = try await review.assign(assign, toOrder: order, ofPatient: patient, isForced: force)
       return "The study has joined the order of \(name.printable). --undo \(assign) takes it off."
     }
+    if let accept {
+      return "The series count for \(try await review.accept(accept).printable). --undo \(accept) takes them off."
+    }
     if let dismiss {
       try await review.dismiss(dismiss)
+      if StudyReview.namesSeries(dismiss) {
+        return "The series stay out of their study. --undo \(dismiss) lists them again."
+      }
       return "The study is dismissed, and its images stay. --undo \(dismiss) brings it back."
     }
     guard let undo else { return nil }
     let place = try await review.undo(undo).map { "matches the order \($0), and has joined it" } ?? "is on the list"
+    if StudyReview.namesSeries(undo) {
+      return "The series are judged anew. If they are still doubtful, the list gets them."
+    }
     return "The study \(place). An order that it had begun stays in progress."
   }
 }

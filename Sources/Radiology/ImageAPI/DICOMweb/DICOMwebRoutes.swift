@@ -34,7 +34,7 @@ struct DICOMwebRoutes: Sendable {
         try await FrameCall($0).picture(isThumbnail: false)
       },
       routes("DELETE", [study, series], "DeleteImageSet") {
-        for place in try await $0.allowedSeries() { try await images.delete(place) }
+        for (place, _) in try await $0.allowedSeries(withHeld: true) { try await images.delete(place) }
         return WebAnswer(204)
       },
     ].flatMap(\.self)

@@ -27,18 +27,34 @@ struct DICOMwebTarget {
   }
 
   /// At least one. Only a caller with rights to the datastore learns that there is none.
-  func allowedSeries() async throws -> [SeriesPlace] {
+  ///
+  /// - Parameter withHeld: whether a study has its doubtful series too. A request that names one always gets it.
+  func allowedSeries(withHeld: Bool = false) async throws -> [(place: SeriesPlace, identity: StudyIdentity?)] {
     let wantedSet = call.query.first { $0.name == "imageSetId" }?.value
-    let rows = try await namedSeries().filter { wantedSet == nil || $0.value.place.imageSet == wantedSet }
+    let place = StudyPlace(datastore: datastore, uid: call.parameters["study"] ?? "")
+    let isValid = ImageIndex.isUID(datastore) && ImageIndex.isUID(place.uid)
+    let images = images
+    async let shown = isValid ? images.shownStudy(at: place) : nil
+    var rows = isValid ? try await namedSeries(of: place) : []
+    let study = try await shown
+    if let wantedSet {
+      rows.removeAll { $0.value.place.imageSet != wantedSet }
+    } else if let study, !withHeld, call.parameters["series"] == nil {
+      rows = try rows.filter(study.includes)
+    }
     if rows.isEmpty {
       try await requireDatastore()
       throw ImageRefusal(.missing, "there is no such \(call.parameters["series"] == nil ? "study" : "series")")
     }
+    var allowed: [(place: SeriesPlace, identity: StudyIdentity?)] = []
     for row in rows {
-      let set = row.value.place.imageSet
-      try await call.require(access.to(action, datastore: datastore, imageSet: set, patient: row.attributes()))
+      let identity = try study?.identity(of: row)
+      let patient = try identity.coerced(row.attributes())
+      try await call.require(
+        access.to(action, datastore: datastore, imageSet: row.value.place.imageSet, patient: patient))
+      allowed.append((row.value.place, identity))
     }
-    return rows.map(\.value.place)
+    return allowed
   }
 
   func instance(in series: SeriesPlace) async throws -> InstanceRow {
@@ -57,9 +73,7 @@ struct DICOMwebTarget {
     }
   }
 
-  private func namedSeries() async throws -> [SeriesRow] {
-    guard ImageIndex.isUID(datastore) else { return [] }
-    let study = StudyPlace(datastore: datastore, uid: call.parameters["study"] ?? "")
+  private func namedSeries(of study: StudyPlace) async throws -> [SeriesRow] {
     guard let uid = call.parameters["series"] else { return try await images.index.series(of: study) }
     return try await images.index.series(uid, of: study).map { [$0] } ?? []
   }

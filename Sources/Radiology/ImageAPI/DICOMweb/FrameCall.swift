@@ -58,7 +58,7 @@ struct FrameCall {
 
   /// Any image stands for a series or a study.
   private static func image(of target: DICOMwebTarget) async throws -> (SeriesPlace, InstanceRow) {
-    for place in try await target.allowedSeries() {
+    for (place, _) in try await target.allowedSeries() {
       if target.isInstance { return (place, try await target.instance(in: place)) }
       for try await row in target.images.index.instances(of: place, pageRows: 8) where row.value.frameCount > 0 {
         return (place, row)

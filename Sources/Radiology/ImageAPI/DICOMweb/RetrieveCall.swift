@@ -10,12 +10,18 @@ struct RetrieveCall {
 
   private let target: DICOMwebTarget
   private let series: [SeriesPlace]
+  /// The same for all these series, since a held series comes alone.
+  private let identity: StudyIdentity?
   private let accepted: [MediaType]
 
   private var images: Images { target.images }
 
   init(_ target: DICOMwebTarget) async throws {
-    (self.target, series, accepted) = (target, try await target.allowedSeries(), MediaType.accepted(by: target.call))
+    let allowed = try await target.allowedSeries()
+    self.target = target
+    series = allowed.map(\.place)
+    identity = allowed[0].identity
+    accepted = MediaType.accepted(by: target.call)
   }
 
   func metadata() throws -> WebAnswer {
@@ -24,7 +30,7 @@ struct RetrieveCall {
       var (piece, isFirst) = ([UInt8(ascii: "[")], true)
       try await target.visitInstances(of: series) { instance, place in
         if !exchange(&isFirst, with: false) { piece.append(UInt8(ascii: ",")) }
-        piece += try await target.metadata(of: instance, in: place)
+        piece += try await identity.coerced(metadata: target.metadata(of: instance, in: place))
         guard piece.count >= Self.pieceBytes else { return }
         try await write(piece)
         piece.removeAll(keepingCapacity: true)
@@ -70,12 +76,16 @@ struct RetrieveCall {
   /// Without a wish, a file leaves uncompressed. One that no codec here can unpack, such as a video, leaves as it came.
   private func file(of instance: InstanceRow, in place: SeriesPlace) async throws -> BodyPart {
     let (wish, file) = (try choice(for: instance).syntax, try await images.file(of: instance, in: place))
-    let stored = BodyPart(MediaType.dicom, syntax: instance.value.syntax, file.bytes)
-    if ["*", instance.value.syntax].contains(wish ?? TransferSyntax.uncompressed) { return stored }
+    func part(unpacks: Bool) async throws -> BodyPart {
+      var bytes = try await images.coerce(file, of: instance, in: place, to: identity, unpacks: unpacks)
+      if bytes == nil, unpacks { bytes = try await images.codec.unpack(file: file) }
+      let syntax = unpacks ? TransferSyntax.uncompressed : instance.value.syntax
+      return BodyPart(MediaType.dicom, syntax: syntax, bytes ?? file.bytes)
+    }
     do {
-      return BodyPart(MediaType.dicom, syntax: TransferSyntax.uncompressed, try await images.codec.unpack(file: file))
+      return try await part(unpacks: !["*", instance.value.syntax].contains(wish ?? TransferSyntax.uncompressed))
     } catch is ImageRefusal where wish == nil {
-      return stored
+      return try await part(unpacks: false)
     }
   }
 }

@@ -30,7 +30,8 @@ struct ImageSetCalls: Sendable {
       let (datastore, id) = (try call.id("datastoreId"), try call.id("imageSetId"))
       let place = try await images.index.imageSet(id, in: datastore)
       let series: SeriesRow? = if let place { try await images.index.series(at: place) } else { nil }
-      try await call.require(access.to(operation, datastore: datastore, imageSet: id, patient: series?.attributes()))
+      let patient: DICOMSet? = if let series { try await images.presentAttributes(of: series) } else { nil }
+      try await call.require(access.to(operation, datastore: datastore, imageSet: id, patient: patient))
       guard let place, series?.value.instanceCount != 0 else { throw WebError.noSuch("image set") }
       if let version = call.option("version"), Int(version) != Self.version { throw WebError.noSuch("version") }
       return try await serve(call, place, series)
@@ -42,7 +43,7 @@ struct ImageSetCalls: Sendable {
     try await call.require(access.to("SearchImageSets", datastore: datastore))
     let criteria = try await ImageSetCriteria(BodyMembers(call, taking: ["filters", "sort"]))
     try await images.index.datastore(datastore)
-    let page = try await ImageSetSearch(index: images.index, datastore: datastore, criteria: criteria).page(for: call)
+    let page = try await ImageSetSearch(images: images, datastore: datastore, criteria: criteria).page(for: call)
     for key in page.entries.compactMap({ access.key(of: $0.study) }) { call.note(listed: key) }
     let summaries = JSONValue.array(try page.entries.map { try $0.summary() })
     return WebAnswer(

@@ -1,6 +1,7 @@
 package import DocumentKit
 package import ImageKit
 internal import ImageStore
+internal import OS
 internal import Records
 internal import Streams
 internal import Telemetry
@@ -15,6 +16,9 @@ package struct StudyCheck {
 
   /// A report may pass between the reads of the table and the index.
   private static let looksMax = 3
+  /// The imaging service needs a moment to follow the chart. The check waits so often, for all studies together.
+  private static let pausesMax = 20
+  private static let pause = Duration.milliseconds(500)
 
   private let images: Images
   private let reporter: StudyReporter?
@@ -41,10 +45,12 @@ package struct StudyCheck {
       studies[uid, default: Study()].accession = StudyImages(item).accessionNumber
       if isStray { strays[uid] = StudyImages(item) }
     }
+    var pausesLeft = Self.pausesMax
     for (number, uid) in studies.keys.sorted().enumerated() {
       check.progress("\(number) of \(studies.count) studies compared with the charts")
       let study = studies[uid] ?? Study()
-      let lost = max(study.lostFiles, try await compare(uid, in: study.datastores, stray: strays[uid]))
+      let unknown = try await compare(uid, in: study.datastores, stray: strays[uid], pausesLeft: &pausesLeft)
+      let lost = max(study.lostFiles, unknown)
       guard lost > 0 else { continue }
       check.add(
         .missing, uid, "send this study again (accession \(study.accession ?? "none"), lost instances: \(lost))")
@@ -59,7 +65,7 @@ package struct StudyCheck {
         let place = row.value.place
         var study = studies[place.uid] ?? Study()
         study.datastores.insert(place.datastore)
-        study.accession = try row.attributes().text(.accessionNumber)
+        study.accession = try images.shown(row).attributes.text(.accessionNumber)
         for part in try await images.index.series(of: place) { study.lostFiles += try await series.run(part.value) }
         studies[place.uid] = study
       }
@@ -68,22 +74,33 @@ package struct StudyCheck {
   }
 
   /// Returns how many instances the table knows that the index lacks.
-  private func compare(_ uid: String, in datastores: Set<String>, stray: StudyImages?) async throws -> Int {
+  private func compare(_ uid: String, in datastores: Set<String>, stray: StudyImages?, pausesLeft: inout Int)
+    async throws -> Int
+  {
     guard let reporter else { return 0 }
     if let stray, datastores.isEmpty {
       if check.repairs { try await reporter.recorder.markAsLost(stray) }
       return stray.instanceCount
     }
-    for _ in 1...Self.looksMax {
-      let (lost, isShown) = try await reporter.compare(uid, in: datastores)
-      if lost > 0, check.repairs { try await reporter.report(uid, in: datastores) }
-      if lost > 0 || isShown { return lost }
+    var difference = ""
+    for look in 1...Self.looksMax {
+      let (lost, isShown, hasPatient) = try await reporter.compare(uid, in: datastores)
+      if lost > 0, check.repairs { try await reporter.report(uid, in: datastores, readsLists: true) }
+      if lost > 0 || isShown && hasPatient { return lost }
+      difference =
+        isShown
+        ? "the image index does not show this study's patient as the chart has it"
+        : "the department's table does not show this study as it is stored"
+      if look < Self.looksMax, pausesLeft > 0 {
+        pausesLeft -= 1
+        try await TaskTimer.sleep(for: Self.pause)
+      }
     }
     if check.repairs {
-      try await reporter.report(uid, in: datastores)
+      try await reporter.report(uid, in: datastores, readsLists: true)
       check.result.repaired += 1
     } else {
-      check.add(.differs, uid, "the department's table does not show this study as it is stored")
+      check.add(.differs, uid, difference)
     }
     return 0
   }

@@ -38,6 +38,13 @@ package final class DICOMCodec: Sendable {
     try await call(["unpack", file.note], [file.bytes])[0]
   }
 
+  /// The file with other values, and with the former ones in `OriginalAttributesSequence`.
+  func coerce(_ file: StoredDICOM, _ changes: [Coercion.Change], at time: String, unpacks: Bool) async throws -> [UInt8]
+  {
+    let words = [unpacks ? "unpacked" : "stored", time] + changes.flatMap { ["\($0.tag)", $0.vr, $0.text] }
+    return try await call(["coerce", file.note], [file.bytes] + words.map { Array($0.utf8) })[0]
+  }
+
   /// The pixels, as the instance's metadata describes them.
   package func unpack(frame: StoredDICOM) async throws -> [UInt8] {
     try await call(["frame", frame.note], [frame.bytes])[0]

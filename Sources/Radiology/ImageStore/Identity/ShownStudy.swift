@@ -1,3 +1,4 @@
+internal import Dates
 internal import DocumentKit
 package import ImageKit
 
@@ -42,6 +43,21 @@ extension Images {
 
   package func identity(of series: SeriesRow) async throws -> StudyIdentity? {
     try await shownStudy(at: series.value.place.study)?.identity(of: series)
+  }
+
+  package func presentAttributes(of series: SeriesRow) async throws -> DICOMSet {
+    try await identity(of: series).coerced(series.attributes())
+  }
+
+  /// A copy of the file that names the present patient. Nil if the file does so itself.
+  package func coerce(
+    _ file: StoredDICOM, of instance: InstanceRow, in series: SeriesPlace, to identity: StudyIdentity?, unpacks: Bool
+  ) async throws -> [UInt8]? {
+    guard let identity, let patient = identity.patient else { return nil }
+    let coercion = Coercion(of: try await details(of: instance, in: series).attributes(), to: patient)
+    if coercion.isEmpty { return nil }
+    let time = CalendarTime(ms: identity.changedAtMs).iso.filter(\.isNumber) + "+0000"
+    return try await codec.coerce(file, coercion.changes, at: time, unpacks: unpacks)
   }
 }
 

@@ -6,6 +6,11 @@ package struct ImagingStudySchema: LabelledImagesSchema, PointerSchema {
   package let joinedOrder = TextAttribute("joinedOrder")
   /// A person took it off these.
   let refusedOrders = Attribute<[RefusedOrder]>("refusedOrders")
+  /// The labels of further series that have joined. The study's own label does not cover them.
+  let acceptedLabels = Attribute<[LabelMark]>("acceptedLabels")
+  /// The labels of the series that are on the review list by themselves.
+  let doubtedLabels = Attribute<[LabelMark]>("doubtedLabels")
+  let dismissedLabels = Attribute<[LabelMark]>("dismissedLabels")
   /// See ``StudyWaits``.
   let awaited = Attribute<[AwaitedKey]>("awaited")
   let datastores = Attribute<[ImagePlace]>("datastores")
@@ -25,12 +30,14 @@ package enum MatchStatus: String, SingleContent, Sendable {
   case dismissed = "DISMISSED"
 }
 
-/// The review list's copy of a study without an order.
+/// The review list's copy of a study without an order, or of the doubtful series of a joined study.
 package typealias ReviewEntry = Entity<ReviewEntrySchema>
 
 package struct ReviewEntrySchema: LabelledImagesSchema {
   package let reviewReason = Attribute<ReviewReason?>("reviewReason")
   package let explanation = TextAttribute("explanation")
+  /// Of doubtful series, with spaces between them.
+  package let seriesUids = TextAttribute("seriesUids")
 
   package init() {}
 }
@@ -48,6 +55,12 @@ typealias RefusedOrder = ListEntry<RefusedOrderSchema>
 
 struct RefusedOrderSchema: EntrySchema {
   let orderId = TextAttribute("orderId")
+}
+
+typealias LabelMark = ListEntry<LabelMarkSchema>
+
+struct LabelMarkSchema: EntrySchema {
+  let digest = TextAttribute("digest")
 }
 
 typealias AwaitedKey = ListEntry<AwaitedKeySchema>

@@ -1,4 +1,4 @@
-/// Why a study has no order. The raw values are stored.
+/// Why a study has no order, or a series does not count. The raw values are stored.
 package enum ReviewReason: String, SingleContent, Error {
   case noPatientID = "NO_PATIENT_ID"
   case noAccession = "NO_ACCESSION"
@@ -12,6 +12,8 @@ package enum ReviewReason: String, SingleContent, Error {
   case twoPatients = "TWO_PATIENTS"
   case differingSeries = "DIFFERING_SERIES"
   case takenOff = "TAKEN_OFF"
+  case otherAccession = "OTHER_ACCESSION"
+  case doubtfulSeries = "DOUBTFUL_SERIES"
 
   var explanation: String {
     switch self {
@@ -27,6 +29,8 @@ package enum ReviewReason: String, SingleContent, Error {
     case .twoPatients: "Series or copies of this study name different patients."
     case .differingSeries: "The series have different patient names or accession numbers."
     case .takenOff: "A person took the study off its order."
+    case .otherAccession: "The order has another accession number."
+    case .doubtfulSeries: "These series were kept out of their study."
     }
   }
 }

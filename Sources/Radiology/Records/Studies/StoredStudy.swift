@@ -1,55 +1,70 @@
-internal import HL7
 package import Items
 
-/// What all datastores together hold of one study. Texts are as DICOM writes them.
+/// What all datastores together hold of one study.
 package struct StoredStudy {
+  /// Further items of the study's partition, by sort key: dose events and contrast.
+  package typealias Facts = [String: [String: AttributeValue]]
+
+  /// One copy of a series. Texts are as DICOM writes them.
   package struct Series {
+    let label: ImageLabel
+    let imageSet: String
     let entry: SeriesEntry
     let instanceCount: Int
+    package var number: Int?
+    package var studyDate: String?
+    package var studyTitle: String?
 
-    package init(uid: String, datastore: String, modality: String?, title: String?, count: Int, hasFrames: Bool) {
+    package init(
+      _ label: ImageLabel, uid: String, imageSet: String, datastore: String, modality: String?, title: String?,
+      count: Int, hasFrames: Bool
+    ) {
+      self.label = label
+      self.imageSet = imageSet
       instanceCount = count
       entry = SeriesEntry([
-        \.uid: uid, \.datastore: datastore, \.modality: clipped(modality, to: 16), \.count: "\(count)",
-        \.description: clipped(title, to: 64), \.hasFrames: hasFrames ? "true" : nil,
+        \.uid: uid, \.datastore: datastore, \.modality: modality?.dicomText(lengthMax: 16), \.count: "\(count)",
+        \.description: title?.dicomText(lengthMax: 64), \.hasFrames: hasFrames ? "true" : nil,
       ])
     }
-  }
-
-  /// The attributes that decide which order a study joins.
-  static var identity: [any NamedAttribute] {
-    let study = ImagingStudy.schema
-    return [
-      study.recordNumber, study.assigningAuthority, study.universalId, study.lastName, study.firstName,
-      study.dateOfBirth, study.accessionNumber, study.hasTwoPatients, study.hasDifferingSeries,
-    ]
   }
 
   package var datastores: [String] = []
   /// Oldest first.
   package var imageSets: [String] = []
-  package var patientID: String?
-  package var issuer: String?
-  package var universalIssuer: String?
-  package var name: String?
-  package var birthDate: String?
-  package var accession: String?
-  package var date: String?
-  package var title: String?
-  /// Some series name another patient. They are left out.
-  package var hasTwoPatients = false
-  /// Its series have different names or accession numbers.
-  package var hasDifferingSeries = false
-  /// None if the study is deleted.
+  /// Oldest first. None if the study is deleted.
   package var series: [Series] = []
   /// By series UID: the instances of its fullest copy that are not marked as lost.
   package var intactCounts: [String: Int] = [:]
   /// The UIDs of the series that the table knows, and that somebody has deleted.
   package var deletedSeries: Set<String> = []
-  /// Further items of the study's partition, by sort key: dose events and contrast.
-  package var facts: [String: [String: AttributeValue]] = [:]
+  /// Reads the facts of the image sets that count.
+  package var facts: (_ imageSets: Set<String>) async throws -> Facts = { _ in [:] }
 
   package init() {}
+
+  /// Each once, oldest first.
+  var labels: [ImageLabel] {
+    var seen: Set<ImageLabel> = []
+    return series.map(\.label).filter { seen.insert($0).inserted }
+  }
+
+  var modalities: Set<String> { Set(series.compactMap { $0.entry.modality }) }
+
+  /// By series number. Of the copies of a series, the fullest one counts.
+  var listing: [Series] {
+    let fullest = Dictionary(grouping: series) { $0.entry.uid }.values.compactMap { copies in
+      copies.max { $0.instanceCount < $1.instanceCount }
+    }
+    return fullest.sorted { ($0.number ?? .max, $0.entry.uid ?? "") < ($1.number ?? .max, $1.entry.uid ?? "") }
+  }
+
+  /// The same study with only some of its series.
+  func only(_ isKept: (ImageLabel) -> Bool) -> StoredStudy {
+    var part = self
+    part.series = series.filter { isKept($0.label) }
+    return part
+  }
 
   /// The series that have fewer instances than they once had, each with that count. A dismissal gives up what only the table knows.
   func lostSeries(of study: ImagingStudy) -> [SeriesEntry] {
@@ -66,41 +81,19 @@ package struct StoredStudy {
     }
   }
 
-  /// Names and numbers have the attributes of a profile, so residency rules for those cover them.
   func describe(in study: ImagingStudy) {
-    let texts: KeyValuePairs<ImagingStudy.TextField, String?> = [
-      \.recordNumber: patientID, \.assigningAuthority: issuer, \.universalId: universalIssuer,
-      \.lastName: namePart(0), \.firstName: namePart(1), \.dateOfBirth: Self.day(birthDate),
-      \.accessionNumber: accession, \.studyDate: Self.day(date), \.studyDescription: title,
-      \.modalities: Set(series.compactMap { $0.entry.modality }).sorted().joined(separator: " "),
-    ]
-    // One more than an identifier may have, so a cut one matches nothing.
-    for (field, text) in texts { study[field] = clipped(text, to: RecordLimits.identifierLengthMax + 1) }
-    study.hasTwoPatients = hasTwoPatients
-    study.hasDifferingSeries = hasDifferingSeries
+    summarise(in: study)
     study.datastores = datastores.map { ImagePlace([\.id: $0]) }
     study.imageSets = imageSets.prefix(RecordLimits.listedSeriesMax).map { ImagePlace([\.id: $0]) }
-    study.series = series.prefix(RecordLimits.listedSeriesMax).map(\.entry)
-    study.seriesCount = series.count
-    study.instanceCount = series.reduce(0) { $0 + $1.instanceCount }
+    study.series = listing.prefix(RecordLimits.listedSeriesMax).map(\.entry)
   }
 
-  /// A name may be written in three scripts, with `=` between them.
-  private func namePart(_ place: Int) -> String? {
-    name?.split(separator: "=").map {
-      $0.split(separator: "^", omittingEmptySubsequences: false).dropFirst(place).first ?? ""
-    }.joined(separator: "=")
+  func summarise(in item: Entity<some ImagesSchema>) {
+    let listing = listing
+    item.studyDate = series.compactMap(\.studyDate).first?.dicomDay
+    item.studyDescription = series.compactMap(\.studyTitle).first?.dicomText()
+    item.modalities = modalities.sorted().joined(separator: " ").dicomText()
+    item.seriesCount = listing.count
+    item.instanceCount = listing.reduce(0) { $0 + $1.instanceCount }
   }
-
-  private static func day(_ text: String?) -> String? {
-    guard let digits = text?.filter(\.isNumber), digits.count == 8 else { return nil }
-    return HL7Time(digits, in: .utc)?.day(in: .utc)
-  }
-}
-
-/// Spaces around a DICOM text mean nothing.
-private func clipped(_ text: String?, to length: Int) -> String? {
-  var kept = (text ?? "").unicodeScalars.drop { $0 == " " }
-  while kept.last == " " { kept.removeLast() }
-  return kept.isEmpty ? nil : String(kept.prefix(length))
 }

@@ -22,8 +22,19 @@ struct StudyChange {
     study = ImagingStudy(try await set.item(ImagingStudy.key(id)))
   }
 
-  /// A joined study stays with its order until the images themselves say something else.
-  func update(_ uid: String, from stored: StoredStudy) async throws {
+  var doubts: SeriesDoubts { SeriesDoubts(id: id, study: study, set: set) }
+
+  /// Whether the study or one of its series goes elsewhere than the table has it.
+  var isJudgedAnew: Bool {
+    let schema = ImagingStudy.schema
+    return study.item.hasChanged([
+      schema.matchStatus, schema.joinedOrder, schema.seriesCount, schema.acceptedLabels, schema.doubtedLabels,
+      schema.hasTwoPatients, schema.hasDifferingSeries,
+    ])
+  }
+
+  /// A joined study stays with its order as long as one of its series belongs there.
+  func update(_ uid: String, from stored: StoredStudy) async throws -> ChartedStudy {
     if study.isBlank {
       study.entityType = "IMAGING_STUDY"
       study.studyId = id
@@ -35,14 +46,48 @@ struct StudyChange {
       try await withdraw()
       study.refusedOrders = []
     }
-    study.lostSeries = stored.lostSeries(of: study)
-    stored.describe(in: study)
-    let isDecided = status == .dismissed || study.assignedAt != nil
+    if let chart = try await updateJoined(from: stored) { return chart }
+    if status == .joined { try await withdraw() }
+    let judge = SeriesJudge(stored, of: study, in: set)
+    if status != .dismissed, let (label, order) = try await judge.firstOrder() {
+      label.write(to: study.item)
+      try await join(order)
+      if let chart = try await updateJoined(from: stored) { return chart }
+    }
+    let verdict = try await judge.verdictWithoutOrder()
+    let chart = apply(verdict, to: stored)
     let schema = ImagingStudy.schema
-    let decisive: [any NamedAttribute] =
-      isDecided ? [schema.recordNumber, schema.hasDifferingSeries] : StoredStudy.identity
-    if study.item.hasChanged(decisive) { try await withdraw() }
-    if let order = try await joinedOrder() { try await show(beside: order) } else { try await match() }
+    let decisive: [any NamedAttribute] = [schema.recordNumber, schema.hasTwoPatients, schema.hasDifferingSeries]
+    if status == .dismissed, study.item.hasChanged(decisive) { try await withdraw() }
+    try await match()
+    return try await updateJoined(from: stored) ?? chart
+  }
+
+  /// Nil if the study has no order, or no series of that order is left.
+  private func updateJoined(from stored: StoredStudy) async throws -> ChartedStudy? {
+    guard let key = try await joinedOrder() else { return nil }
+    let order = Order(try await set.look(at: key))
+    let verdict = try await SeriesJudge(stored, of: study, in: set).verdict(beside: order)
+    if verdict.own.isEmpty {
+      let lost = stored.only { _ in false }.lostSeries(of: study)
+      if lost.isEmpty { return nil }
+      try await markAsLost(lost)
+      return ChartedStudy(patient: verdict.patient)
+    }
+    let chart = apply(verdict, to: stored)
+    try await doubts.note(verdict, of: stored)
+    try await show(beside: key)
+    return chart
+  }
+
+  private func apply(_ verdict: SeriesVerdict, to stored: StoredStudy) -> ChartedStudy {
+    let own = stored.only(verdict.own.contains)
+    study.lostSeries = own.lostSeries(of: study)
+    own.describe(in: study)
+    verdict.label.write(to: study.item)
+    study.hasTwoPatients = verdict.hasTwoPatients
+    study.hasDifferingSeries = verdict.hasDifferingSeries
+    return ChartedStudy(patient: verdict.patient, imageSets: Set(own.series.map(\.imageSet)))
   }
 
   /// For a study of which nothing is stored. It keeps its order, for when it is sent again.
@@ -51,16 +96,19 @@ struct StudyChange {
     if let order = try await joinedOrder() { try await show(beside: order) }
   }
 
-  /// Whether the study's item and its chart have these images, and name none as lost.
-  func shows(_ stored: StoredStudy) async throws -> Bool {
-    let count = stored.series.reduce(0) { $0 + $1.instanceCount }
-    func isWhole(_ images: Entity<some ImagesSchema>) -> Bool {
-      images.instanceCount == count && images.lostSeries.isEmpty
-    }
+  /// The instances that the study's item and its chart both show. Nil if they differ, or name some as lost.
+  func shownCount() async throws -> Int? {
     if let order = try await joinedOrder(), try await set.look(at: order).exists {
-      return isWhole(try await chartEntry(beside: order)) && isWhole(study)
+      let entry = try await chartEntry(beside: order)
+      guard entry.instanceCount == study.instanceCount, entry.lostSeries.isEmpty else { return nil }
     }
-    return isWhole(study)
+    return study.lostSeries.isEmpty ? study.instanceCount : nil
+  }
+
+  /// Nil unless the study has joined.
+  func patient() async throws -> Patient? {
+    guard let id = try await joinedOrder()?.patient else { return nil }
+    return try await set.patient(id)
   }
 
   func ids(in list: ImagingStudy.Field<[ImagePlace]>) -> [String] { study[list].compactMap { $0.id } }
@@ -71,12 +119,16 @@ struct StudyChange {
     var match = StudyMatch(study, in: set)
     do {
       try await join(match.order())
-    } catch let reason as ReviewReason {
+    } catch var reason as ReviewReason {
+      if study.hasDifferingSeries { reason = .differingSeries }
+      if study.hasTwoPatients { reason = .twoPatients }
       study.matchStatus = .review
       try await StudyWaits.wait(study, for: match.awaited, in: set)
       let entry = try await reviewEntry()
       entry.entityType = "STUDY_REVIEW"
-      entry.item.copy(Self.summary + StoredStudy.identity, from: study.item)
+      entry.item.copy(Self.summary + ImageLabel.attributes, from: study.item)
+      entry.hasTwoPatients = study.hasTwoPatients
+      entry.hasDifferingSeries = study.hasDifferingSeries
       entry.reviewReason = reason
       entry.explanation = reason.explanation
     }
@@ -99,6 +151,7 @@ struct StudyChange {
       try await set.removeStudy(id, from: order)
     }
     if status == .review { try await reviewEntry().delete() }
+    try await doubts.forget()
     try await StudyWaits.wait(study, for: [], in: set)
     study.matchStatus = nil
     study.leadsTo = nil

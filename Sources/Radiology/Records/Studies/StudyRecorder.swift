@@ -13,41 +13,68 @@ package struct StudyRecorder: Sendable {
   package init(_ table: RecordTable) { self.table = table }
 
   /// - Parameter read: runs after the study's item was read, so a report that is overtaken fails and reads again.
-  package func record(_ uid: String, read: Read) async throws {
+  @discardableResult package func record(_ uid: String, read: Read) async throws -> ChartedStudy {
+    try await write(uid, read: read) { _ in true }
+  }
+
+  /// For a change of the chart. It writes only if the study or a series now belongs elsewhere, and never notes a loss.
+  ///
+  /// - Returns: nil if the table lacks the study or its patient.
+  package func rejudge(_ uid: String, read: Read) async throws -> ChartedStudy? {
+    var isKnown = false
+    let chart = try await write(uid, read: read) { change in
+      isKnown = try await change.patient()?.exists ?? !change.study.isNew
+      return isKnown && change.isJudgedAnew && !change.study.item.hasChanged([ImagingStudy.schema.lostSeries])
+    }
+    return isKnown ? chart : nil
+  }
+
+  /// Changes nothing. `lost` counts instances.
+  package func compare(_ uid: String, read: Read) async throws -> (lost: Int, isShown: Bool, chart: ChartedStudy) {
+    var result = (lost: 0, isShown: false, chart: ChartedStudy())
+    try await table.changeStudy(RecordKey.digest([uid])) { change in
+      let stored = try await read(change.ids(in: \.datastores), change.ids(in: \.imageSets))
+      let shown = try await change.shownCount()
+      result.chart = stored.series.isEmpty ? ChartedStudy() : try await change.update(uid, from: stored)
+      result.isShown = shown == (stored.series.isEmpty ? 0 : change.study.instanceCount)
+      result.lost = 0
+      for series in stored.series.isEmpty ? stored.lostSeries(of: change.study) : change.study.lostSeries {
+        result.lost += (Int(series.count ?? "") ?? 0) - stored.intactCounts[series.uid ?? "", default: 0]
+      }
+    }
+    return result
+  }
+
+  private func write(_ uid: String, read: Read, if isWanted: (StudyChange) async throws -> Bool) async throws
+    -> ChartedStudy
+  {
+    var chart = ChartedStudy()
     var isWhole = false
     while !isWhole {
       try await table.changeStudy(RecordKey.digest([uid])) { change in
         let stored = try await read(change.ids(in: \.datastores), change.ids(in: \.imageSets))
         let lost = stored.lostSeries(of: change.study)
+        chart = stored.series.isEmpty ? ChartedStudy() : try await change.update(uid, from: stored)
+        isWhole = try await !isWanted(change)
+        if isWhole { return }
         // The patient has had the dose of lost images too.
-        let facts = try await changedFacts(stored, uid, change).filter { lost.isEmpty || $0.exists }
-        if !stored.series.isEmpty {
-          try await change.update(uid, from: stored)
-        } else if !lost.isEmpty {
+        let facts = try await changedFacts(stored.facts(chart.imageSets), uid, change).filter {
+          lost.isEmpty || $0.exists
+        }
+        if stored.series.isEmpty, !lost.isEmpty {
           try await change.markAsLost(lost)
-        } else if facts.isEmpty {
+        } else if stored.series.isEmpty, facts.isEmpty {
           try await change.withdraw()
           change.study.delete()
         }
         let room = TableClient.transactionItemsMax - change.set.items.count
+        // The study's change comes with its last facts. After a crash, the next judgement then finds that work is left.
+        if facts.count > room, !change.study.isNew { change.set.discardChanges() }
         try await change.commit(with: Array(facts.prefix(room)))
         isWhole = facts.count <= (stored.series.isEmpty ? 0 : room)
       }
     }
-  }
-
-  /// Changes nothing. `lost` counts instances.
-  package func compare(_ uid: String, read: Read) async throws -> (lost: Int, isShown: Bool) {
-    var result = (lost: 0, isShown: false)
-    try await table.changeStudy(RecordKey.digest([uid])) { change in
-      let stored = try await read(change.ids(in: \.datastores), change.ids(in: \.imageSets))
-      result.lost = 0
-      for series in stored.lostSeries(of: change.study) {
-        result.lost += (Int(series.count ?? "") ?? 0) - stored.intactCounts[series.uid ?? "", default: 0]
-      }
-      result.isShown = try await change.shows(stored)
-    }
-    return result
+    return chart
   }
 
   /// Visits each study's own item. A *stray* is a chart's copy without one: regions do not share transactions.
@@ -93,16 +120,18 @@ package struct StudyRecorder: Sendable {
   }
 
   /// Facts name only their study. So any number of them follow a merge or an assignment without a write.
-  private func changedFacts(_ stored: StoredStudy, _ uid: String, _ change: StudyChange) async throws -> [RecordItem] {
+  private func changedFacts(_ facts: StoredStudy.Facts, _ uid: String, _ change: StudyChange) async throws
+    -> [RecordItem]
+  {
     let own = change.study.key
     var known: [String: RecordItem] = [:]
-    if change.study.exists {
+    if !change.study.isNew {
       try await table.forEach(in: own.partition) { if $0.key != own { known[$0.key.sort] = $0 } }
     }
-    return Set(known.keys).union(stored.facts.keys).sorted().map { sort in
+    return Set(known.keys).union(facts.keys).sorted().map { sort in
       let item = known[sort] ?? RecordItem(RecordKey(own.partition, sort), stored: nil)
       item.delete()
-      guard let attributes = stored.facts[sort] else { return item }
+      guard let attributes = facts[sort] else { return item }
       item.attributes = attributes
       let revision = StudyFact.name(\.revision)
       item.attributes[revision] = item.stored?[revision]
@@ -115,7 +144,7 @@ package struct StudyRecorder: Sendable {
   }
 }
 
-/// One of ``StoredStudy/facts``.
+/// One of ``StoredStudy/Facts``.
 private typealias StudyFact = Entity<StudyFactSchema>
 
 private struct StudyFactSchema: ImagesSchema {}

@@ -1,6 +1,6 @@
 internal import OS
 
-/// The studies without an order, and what a person decides about them. A study is named by its id or its UID.
+/// The studies without an order, the doubtful series of the others, and what a person decides about them. A study is named by its id or its UID.
 package struct StudyReview: Sendable {
   /// Its sort keys begin with the time of arrival.
   package static let partition = "IMAGING#REVIEW"
@@ -13,7 +13,7 @@ package struct StudyReview: Sendable {
     columns + [
       ReviewEntry.name(\.reviewReason), ReviewEntry.name(\.dicomStudyUid), ReviewEntry.name(\.assigningAuthority),
       ReviewEntry.name(\.studyDate), ReviewEntry.name(\.studyDescription), ReviewEntry.name(\.modalities),
-      ReviewEntry.name(\.seriesCount), ReviewEntry.name(\.instanceCount),
+      ReviewEntry.name(\.seriesCount), ReviewEntry.name(\.instanceCount), ReviewEntry.name(\.seriesUids),
     ]
 
   private let table: RecordTable
@@ -35,14 +35,18 @@ package struct StudyReview: Sendable {
   package func assign(_ study: String, toOrder number: String, ofPatient patient: String, isForced: Bool) async throws
     -> String
   {
+    guard !Self.namesSeries(study) else {
+      throw CommandError("this id names series; --accept adds them to their study")
+    }
     var name = ""
     try await decide(study) { change in
       let (order, profile) = try await order(number, of: patient, in: change.set)
-      name = [profile.printed(\.lastName), profile.printed(\.firstName)].compactMap(\.self).joined(separator: ", ")
+      name = Self.name(of: profile)
       if change.study.joinedOrder == order.id { return }
       if change.status == .joined { throw Self.isJoined }
       let cancellation = order.orderStatus == .cancelled ? ReviewReason.cancelledOrder : nil
-      if !isForced, let doubt = StudyMatch(change.study, in: change.set).objection(toAll: [profile]) ?? cancellation {
+      let objection = try await StudyMatch(change.study, in: change.set).personalObjection(to: profile)
+      if !isForced, let doubt = objection ?? cancellation {
         throw CommandError("\(doubt.explanation) Add --force if the study belongs there all the same.")
       }
       try await change.join(order, isByPerson: true)
@@ -50,7 +54,20 @@ package struct StudyReview: Sendable {
     return name
   }
 
+  /// Lets doubtful series count for their study's patient.
+  ///
+  /// - Returns: that patient's name.
+  package func accept(_ series: String) async throws -> String {
+    guard Self.namesSeries(series) else { throw CommandError("this id names no series; a study needs --assign") }
+    var name = ""
+    try await decide(series: series, as: \.acceptedLabels) { name = try await $0.patient().map(Self.name) ?? "" }
+    return name
+  }
+
+  package static func namesSeries(_ id: String) -> Bool { SeriesDoubts.parts(of: id) != nil }
+
   package func dismiss(_ study: String) async throws {
+    if Self.namesSeries(study) { return try await decide(series: study, as: \.dismissedLabels) }
     try await decide(study) { change in
       if change.status == .joined { throw Self.isJoined }
       try await change.withdraw()
@@ -62,6 +79,10 @@ package struct StudyReview: Sendable {
   ///
   /// - Returns: the id of the order that it has joined instead.
   package func undo(_ study: String) async throws -> String? {
+    if Self.namesSeries(study) {
+      try await decide(series: study, as: nil)
+      return nil
+    }
     var joined: String?
     try await decide(study) { change in
       if let order = change.study.joinedOrder { change.study.refusedOrders.append(RefusedOrder([\.orderId: order])) }
@@ -73,6 +94,21 @@ package struct StudyReview: Sendable {
   }
 
   private static let isJoined = CommandError("this study has an order; take it off with --undo first")
+
+  private static func name(of profile: Patient) -> String {
+    [profile.printed(\.lastName), profile.printed(\.firstName)].compactMap(\.self).joined(separator: ", ")
+  }
+
+  /// The imaging service sees the decision in the stream, and counts the study anew.
+  private func decide(
+    series id: String, as list: SeriesDoubts.List?, then read: (StudyChange) async throws -> Void = { _ in }
+  ) async throws {
+    guard let (study, mark) = SeriesDoubts.parts(of: id) else { return }
+    try await decide(study) { change in
+      try await change.doubts.move(mark, to: list)
+      try await read(change)
+    }
+  }
 
   private func decide(_ study: String, _ body: (StudyChange) async throws -> Void) async throws {
     let digest = RecordKey.digest([study])

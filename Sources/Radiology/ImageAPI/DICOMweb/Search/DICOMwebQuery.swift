@@ -37,6 +37,8 @@ struct DICOMwebQuery {
   /// Nil unless the search has exactly one.
   func filter(of tag: DICOMTag) -> AttributeFilter? { filters[[tag]].flatMap { $0.count == 1 ? $0[0] : nil } }
 
+  func asks(for tag: DICOMTag) -> Bool { filters.keys.contains { $0[0] == tag } }
+
   /// Applies the conditions on these attributes.
   func passes(_ set: DICOMSet, on isKnown: (DICOMTag) -> Bool) -> Bool {
     filters.allSatisfy { path, choices in

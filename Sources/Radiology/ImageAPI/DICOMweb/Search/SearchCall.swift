@@ -23,6 +23,8 @@ final class SearchCall {
   private var matchCount = 0
   private var json: [UInt8] = []
   private var patients: Set<String> = []
+  /// Of the study that is being searched.
+  private var identity: StudyIdentity?
 
   private var index: ImageIndex { target.images.index }
 
@@ -62,16 +64,30 @@ final class SearchCall {
     }
   }
 
-  private func search(_ study: StudyRow) async throws {
-    var set = try study.attributes()
-    guard query.passes(set, on: Self.listed.contains) else { return }
-    let series = try await index.series(of: study.value.place)
+  private func search(_ row: StudyRow) async throws {
+    let study = try target.images.shown(row)
+    guard query.passes(study.attributes, on: Self.listed.contains) else { return }
+    let named = target.call.parameters["series"] ?? query.filter(of: .seriesInstanceUID)?.exactValue
+    let all = try await index.series(of: study.place)
+    let series = try all.filter(study.includes)
+    // A reviewer opens a doubtful series by its UID. It keeps what was sent, and no search for a patient finds it.
+    if level != .study, DICOMTag.ofPatient.allSatisfy({ !query.asks(for: $0) }),
+      let held = try all.first(where: { try $0.name == named && !study.includes($0) })
+    {
+      return try await search([held], of: held.attributes().only(Self.listed), in: study)
+    }
+    try await search(series, of: study.attributes, in: study)
+  }
+
+  private func search(_ series: [SeriesRow], of attributes: DICOMSet, in study: ShownStudy) async throws {
+    var set = attributes
     let modalities = Set(try series.compactMap { try $0.attributes().text(.modality) })
     set.set(.modalitiesInStudy, "CS", modalities.sorted().map { .text($0) })
     set.set(.seriesInStudy, "IS", [.integer(series.count)])
     set.set(.instancesInStudy, "IS", [.integer(series.reduce(0) { $0 + $1.value.instanceCount })])
     guard !series.isEmpty, query.passes(set, on: Self.ofStudy.contains) else { return }
-    if level == .study { return try await offer(set, of: series, url: target.url(study.value.place.uid)) }
+    identity = try study.identity(of: series[0])
+    if level == .study { return try await offer(set, of: series, url: target.url(study.place.uid)) }
     for row in series where [nil, row.name].contains(target.call.parameters["series"]) {
       try await search(row, in: set)
     }
@@ -79,7 +95,7 @@ final class SearchCall {
 
   private func search(_ series: SeriesRow, in study: DICOMSet) async throws {
     let place = series.value.place
-    var set = try study.completed(by: series.attributes())
+    var set = try study.completed(by: identity.coerced(series.attributes()))
     set.set(.instancesInSeries, "IS", [.integer(series.value.instanceCount)])
     guard query.passes(set, on: Self.ofSeries.contains) else { return }
     if level == .series { return try await offer(set, of: [series], url: target.url(place.study.uid, place.uid)) }
@@ -112,7 +128,7 @@ final class SearchCall {
   private func passesRest(_ set: DICOMSet) -> Bool { query.passes(set) { !indexed.contains($0) } }
 
   private func attributes(of instance: InstanceRow, in place: SeriesPlace) async throws -> DICOMSet {
-    var set = try await DICOMSet(parsing: target.metadata(of: instance, in: place))
+    var set = try await identity.coerced(DICOMSet(parsing: target.metadata(of: instance, in: place)))
     if query.filter(of: .classesInStudy) != nil { set.elements[.classesInStudy] = set.elements[.sopClassUID] }
     return set
   }

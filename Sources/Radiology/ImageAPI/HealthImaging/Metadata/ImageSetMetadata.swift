@@ -18,12 +18,14 @@ struct ImageSetMetadata {
   func send(_ write: WebAnswer.Write) async throws {
     var instances = images.index.instances(of: place)
     guard let first = try await instances.next() else { throw WebError.noSuch("image set") }
-    let attributes = try await series.attributes().completed(by: images.details(of: first, in: place).attributes())
+    let identity = try await images.identity(of: series)
+    let sent = try await series.attributes().completed(by: images.details(of: first, in: place).attributes())
+    let attributes = identity.coerced(sent)
     let (levels, packer) = (MetadataLevels(attributes, dictionary), GzipStream(level: 1))
     var translator = InstanceTranslator(shared: levels.all)
-    packer.add(try await opening(levels, form: form(of: first)) + member(for: first, &translator))
+    packer.add(try await opening(levels, form: form(of: first)) + member(for: first, as: identity, &translator))
     while let instance = try await instances.next() {
-      packer.add(try await [UInt8(ascii: ",")] + member(for: instance, &translator))
+      packer.add(try await [UInt8(ascii: ",")] + member(for: instance, as: identity, &translator))
       if let piece = packer.takePiece() { try await write(piece) }
     }
     // A deletion removes the instances one by one. A part of them must not pass for the whole.
@@ -42,13 +44,16 @@ struct ImageSetMetadata {
     return Array(text.utf8)
   }
 
-  private func member(for instance: InstanceRow, _ translator: inout InstanceTranslator) async throws -> [UInt8] {
+  private func member(for instance: InstanceRow, as identity: StudyIdentity?, _ translator: inout InstanceTranslator)
+    async throws -> [UInt8]
+  {
     let details = try await images.details(of: instance, in: place)
     let frames = try details.layout().frames
     var writer = JSONWriter(capacity: details.metadata.count)
     writer.key(Array(instance.value.uid.utf8))
     writer.beginObject()
-    try translator.write(details.metadata, hasFrames: !frames.isEmpty, form: form(of: instance), to: &writer)
+    let metadata = try identity.coerced(metadata: details.metadata)
+    try translator.write(metadata, hasFrames: !frames.isEmpty, form: form(of: instance), to: &writer)
     writer.key("StoredTransferSyntaxUID")
     writer.string(instance.value.syntax)
     let size = JSONValue.members([

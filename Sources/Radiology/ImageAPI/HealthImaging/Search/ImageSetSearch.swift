@@ -10,9 +10,11 @@ struct ImageSetSearch: Sendable {
 
   private static let readsAtOnceMax = 8
 
-  let index: ImageIndex
+  let images: Images
   let datastore: String
   let criteria: ImageSetCriteria
+
+  private var index: ImageIndex { images.index }
 
   func page(for call: any WebCall) async throws -> Page {
     var page = try Page(call, question: datastore + criteria.question, isDescending: criteria.isDescending)
@@ -58,12 +60,19 @@ struct ImageSetSearch: Sendable {
   private func day(_ key: String) -> String { String(key.prefix(ImageSetField.unknownDate.count)) }
 
   private func matches(in row: StudyRow) async throws -> [FoundImageSet] {
-    let study = try row.attributes()
-    guard criteria.matches(study: study, series: nil) else { return [] }
-    let series = try await index.series(of: row.value.place)
-    let instanceCount = series.reduce(0) { $0 + $1.value.instanceCount }
-    return series.filter { criteria.matches(study: study, series: $0.value) }.map {
-      FoundImageSet(study: study, series: $0, seriesOfStudy: series.count, instancesOfStudy: instanceCount)
+    let study = try images.shown(row)
+    guard criteria.matches(study: study.attributes, series: nil) else { return [] }
+    let all = try await index.series(of: study.place)
+    let own = try all.filter(study.includes)
+    let instanceCount = own.reduce(0) { $0 + $1.value.instanceCount }
+    // A doubtful series keeps what was sent. No search for a patient or an order finds it.
+    return try (key == nil ? all : own).compactMap { series in
+      var attributes = study.attributes
+      if try !study.includes(series) {
+        attributes = try attributes.only([.studyDate, .studyTime]).completed(by: series.attributes())
+      }
+      guard criteria.matches(study: attributes, series: series.value) else { return nil }
+      return FoundImageSet(study: attributes, series: series, seriesOfStudy: own.count, instancesOfStudy: instanceCount)
     }
   }
 
