@@ -1,11 +1,15 @@
 """Studies join their orders, or wait for review. Two imaging services share the work."""
 
 import collections
+import gzip
+import io
 import json
 import subprocess
 import uuid
 
+import pydicom
 import pytest
+import requests
 from background import started
 from browser import ENTER, ESCAPE, TAB, chromium
 from cached_board import DEPARTMENT, SAMPLE_DATA, TABLE
@@ -14,7 +18,7 @@ from conftest import running
 from dose_reports import event
 from dose_reports import report as dose_report
 from hl7_department import Department, message, order, pid, segment
-from imaging_service import DEFAULT_DATASTORE, imaging, series, serving, stow
+from imaging_service import DEFAULT_DATASTORE, imaging, series, serving, stow, uids
 from pydicom.uid import generate_uid
 from test_board import LOGINS, ask
 from test_hl7 import history, report, values
@@ -75,6 +79,35 @@ class Site(Department):
     def delete(self, study, datastore=DEFAULT_DATASTORE):
         for each in self.image_sets(study, datastore):
             self.service.aws.delete_image_set(datastoreId=datastore, imageSetId=each)
+
+    def found(self, **filters):
+        """The UIDs of the studies that QIDO-RS finds."""
+        return [each["0020000D"]["Value"][0] for each in self.service.web.search_for_studies(search_filters=filters)]
+
+    def file(self, instance, syntax="1.2.840.10008.1.2.1"):
+        url = "{}/studies/{}/series/{}/instances/{}".format(self.service.url, *uids(instance))
+        answer = requests.get(url, headers={"Accept": f"application/dicom; transfer-syntax={syntax}"}, timeout=60)
+        return pydicom.dcmread(io.BytesIO(answer.content))
+
+    def patients(self, instance):
+        """All that searches, metadata and files say about the patient of this instance."""
+        web, aws, own = self.service.web, self.service.aws, uids(instance)
+        answers = [
+            *web.search_for_studies(search_filters={"StudyInstanceUID": own[0]}),
+            *web.search_for_series(own[0]),
+            *web.search_for_instances(own[0], fields=["all"]),
+            *web.retrieve_study_metadata(own[0]),
+        ]
+        sets = [pydicom.Dataset.from_json({tag: each[tag] for tag in each if tag < "0011"}) for each in answers]
+        names = "PatientID", "PatientName", "PatientBirthDate", "PatientSex"
+        said = {tuple(str(each.get(name, "")) for name in names) for each in [*sets, self.file(instance), self.file(instance, "*")]}
+        wanted = {"filters": [{"operator": "EQUAL", "values": [{"DICOMSeriesInstanceUID": own[1]}]}]}
+        (summary,) = aws.search_image_sets(datastoreId=DEFAULT_DATASTORE, searchCriteria=wanted)["imageSetsMetadataSummaries"]
+        said.add(tuple(summary["DICOMTags"].get("DICOM" + name.replace("ID", "Id"), "") for name in names))
+        blob = aws.get_image_set_metadata(datastoreId=DEFAULT_DATASTORE, imageSetId=summary["imageSetId"])["imageSetMetadataBlob"]
+        metadata = json.loads(gzip.decompress(blob.read()))
+        attributes = metadata["Patient"]["DICOM"] | metadata["Study"]["Series"][own[1]]["Instances"][own[2]]["DICOM"]
+        return said | {tuple(attributes.get(name) or "" for name in names)}
 
     def review(self, *words, status=0):
         command = [BINARY, "imaging", "review", *words]
@@ -244,7 +277,7 @@ def test_copies_count_once_and_a_deletion_leaves_nothing(site):
         return [values(item, "seriesCount instanceCount") for item in found["IMAGES"]], len(found["DOSE"])
 
     eventually(counts, ([[2, 4]], 120))
-    site.expect(mixed, "TWO_PATIENTS")
+    site.expect(mixed, mrn, "DOUBTFUL_SERIES")
     site.expect(waiting, "NO_ORDER")
     (awaited,) = site.about(waiting)["IMAGING_STUDY"][0]["awaited"]
     for each in own, mixed:
@@ -282,14 +315,93 @@ def test_a_person_assigns_undoes_and_dismisses(site):
     assert values(site.one(other, "ORDER#"), "orderStatus dicomStudyUid") == ["IN_PROGRESS", None]
 
 
-def test_a_later_series_that_differs_takes_its_study_to_review(site):
-    renamed, renumbered = study(site.ordered()), study(site.ordered())
-    site.send(renamed, renumbered)
-    for each in renamed, renumbered:
-        site.expect(each, each["PatientID"])
-    site.send(renamed | {"PatientName": "Other^Bob"}, renumbered | {"AccessionNumber": "other"})
-    for each in renamed, renumbered:
-        site.expect(each, "DIFFERING_SERIES")
+def test_answers_follow_corrections_and_files_stay(site):
+    mrn, renumbered = site.ordered(), number()
+    own = study(mrn, PatientSex="F", PatientAge="054Y", SpecificCharacterSet="ISO_IR 100", StudyDescription="Schädel")
+    site.store([first := series(**own)[0]])
+    site.expect(own, mrn)
+    site.accept(report(mrn, "F", "Clear", "0900"))
+    assert site.patients(first) == {(mrn, "EXAMPLE^ADA", "19700102", "F")}
+    assert "OriginalAttributesSequence" not in site.file(first)
+
+    site.accept(message("ADT^A08", pid(mrn, "Łoś^Ada||19700102|F"), at="1000"))
+    site.send(own | {"PatientName": "Łoś^Ada", "SpecificCharacterSet": "ISO_IR 192"})
+    eventually(lambda: site.one(mrn, "IMAGES#")["seriesCount"], 2)
+    assert site.one(mrn, "REPORT#")["dicomStudyUid"] == first.StudyInstanceUID
+    site.accept(message("ADT^A08", pid(mrn, "Łoś^Ada||19710304|O"), at="1010"))
+    site.accept(message("ADT^A47", pid(renumbered, "Łoś^Ada||19710304|O"), f"MRG|{mrn}^^^GENERAL^MR", at="1020"))
+    eventually(lambda: site.patients(first), {(renumbered, "Łoś^Ada", "19710304", "O")})
+    assert site.found(PatientID=renumbered, PatientName="łoś*", PatientSex="O") == [first.StudyInstanceUID]
+    assert site.found(PatientID=mrn) == site.found(AccessionNumber=f"A{mrn}", PatientName="Example*") == []
+
+    served = site.file(first)
+    assert (served.StudyDescription, served.PatientAge, served.PixelData) == ("Schädel", "", first.PixelData)
+    (change,) = served.OriginalAttributesSequence
+    assert change.ReasonForTheAttributeModification == "COERCE"
+    assert {each.keyword: each.value for each in change.ModifiedAttributesSequence[0]} == {
+        name: first.get(name, "") for name in "PatientName PatientID IssuerOfPatientID PatientBirthDate PatientSex PatientAge".split()
+    }
+    site.store([first])  # A repeat is compared with the stored file.
+
+
+def test_a_moved_study_is_found_only_under_its_new_patient(site):
+    wrong, right = site.ordered(), site.ordered("Other^Bob")
+    own = study(wrong, OtherPatientNames="Maiden^Ada")
+    site.store([first := series(**own)[0]])
+    site.expect(own, wrong)
+    site.review("--undo", uid := first.StudyInstanceUID)
+    site.review("--assign", uid, "--patient", right, "--order", f"A{right}", "--force")
+    eventually(lambda: site.patients(first), {(right, "Other^Bob", "19700102", "F")})
+    assert [site.found(PatientID=each) + site.found(AccessionNumber=f"A{each}") for each in (wrong, right)] == [[], [uid, uid]]
+    assert not site.file(first).OtherPatientNames
+    site.service.web.delete_study(uid)
+    index = site.table.meta.client.get_paginator("scan").paginate(TableName=f"{site.folder.name}-images", ConsistentRead=True)
+    assert [item for item in index.search("Items") if item["PK"].startswith("studies/") and uid in item["SK"]] == []
+
+
+def test_an_unknown_patient_is_found_under_the_survivor_with_or_without_an_order(site):
+    old, survivor, unknown = number(), number(), {"PatientName": "Doe^Jo", "PatientBirthDate": "19000101"}
+    site.accept(order(old, "NW").replace("Example^Ada||19700102", "Doe^Jo||19000101"))
+    ordered, urgent = study(old, **unknown), study(old, AccessionNumber="", **unknown)
+    site.send(ordered, urgent)
+    site.expect(ordered, old)
+    site.expect(urgent, "NO_ACCESSION")
+    site.accept(merge(old, survivor))
+    eventually(lambda: set(site.found(PatientID=survivor)), {each["StudyInstanceUID"] for each in (ordered, urgent)})
+    assert site.found(PatientID=old) == []
+    known = {"PatientID": survivor, "PatientName": "Example^Ada", "PatientBirthDate": "19700102"}
+    site.send(ordered | known, urgent | known)
+    eventually(lambda: len(site.service.web.search_for_series(search_filters={"PatientID": survivor})), 4)
+    assert site.one(survivor, "IMAGES#")["seriesCount"] == 2
+    site.expect(urgent, "NO_ACCESSION")
+
+
+def test_a_doubtful_series_waits_by_itself_and_a_person_accepts_it(site):
+    mrn, web = site.ordered(), site.service.web
+    own = study(mrn)
+    uid, (stray,) = own["StudyInstanceUID"], series(**own | {"PatientName": "Other^Bob"})
+    site.send(own)
+    site.store([stray, dose_report(own | {"PatientName": "Other^Bob"}, event("113819"))])
+
+    def counts():
+        found = site.about(own)
+        offered = web.search_for_series(search_filters={"PatientID": mrn}), web.retrieve_study_metadata(uid)
+        return [*map(len, offered), sum(each["seriesCount"] for each in found["IMAGES"]), len(found["DOSE"])]
+
+    assert counts()[:2] == [1, 1]
+    eventually(lambda: [each["seriesCount"] for each in site.about(own)["STUDY_REVIEW"]], [2])
+    assert counts() == [1, 1, 1, 0]
+    (entry,) = [row for row in json.loads(site.review("--json"))["studies"] if row["dicomStudyUid"] == uid]
+    assert "another name" in entry["explanation"] and stray.SeriesInstanceUID in entry["seriesUids"]
+    (opened,) = web.search_for_instances(uid, stray.SeriesInstanceUID)
+    assert opened["00100010"]["Value"][0]["Alphabetic"] == site.file(stray).PatientName == "Other^Bob"
+    assert "Example, Ada" in site.review("--accept", entry["studyId"])
+    eventually(counts, [3, 3, 3, 1])
+    assert site.file(stray).PatientName == "Example^Ada"
+    site.review("--undo", entry["studyId"])
+    eventually(counts, [1, 1, 1, 0])
+    web.delete_study(uid)
+    eventually(lambda: site.about(own), {})
 
 
 def test_a_doubtful_assignment_needs_force_and_ends_with_a_quick_correction(site):
