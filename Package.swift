@@ -489,7 +489,7 @@ let package = Package(
       "ExploringTests",
       uses: ["CallAnalysis", "Client", "Environment", "Exploring", "Items", "Load", "OS", "ReportKit"]),
     tests("HL7Tests", uses: ["Gateway", "HL7", "Records", "ServiceKit"]),
-    tests("ChartTests", uses: ["Client", "Environment", "HL7", "Items", "Records"]),
+    tests("ChartTests", uses: ["Client", "Environment", "HL7", "ImageKit", "Items", "Records"]),
     tests("FHIRTests", uses: ["FHIRModel", "FHIRSearch", "Items", "ReportCodes", "Settings"], resources: ["cases"]),
     tests("SampleDataTests", uses: ["Bytes", "Dates", "Items", "SampleData", "Settings"]),
     tests(

@@ -29,13 +29,33 @@ class Datastore:
         )
         return list(pages.search("imageSetsMetadataSummaries"))
 
-    def metadata(self, image_set):
-        answer = self.get_image_set_metadata(imageSetId=image_set)
+    def metadata(self, image_set, **version):
+        answer = self.get_image_set_metadata(imageSetId=image_set, **version)
         assert (answer["contentType"], answer["contentEncoding"]) == ("application/json", "gzip")
         return json.loads(gzip.decompress(answer["imageSetMetadataBlob"].read()))
 
     def frame(self, image_set, frame):
         return self.get_image_frame(imageSetId=image_set, imageFrameInformation={"imageFrameId": frame})
+
+    def version(self, image_set):
+        return self.get_image_set(imageSetId=image_set)["versionId"]
+
+    def update(self, image_set, updatable=None, removable=None, revert=None, **more):
+        parts = {"updatableAttributes": updatable, "removableAttributes": removable}
+        blobs = {name: json.dumps({"SchemaVersion": 1.1} | part) for name, part in parts.items() if part}
+        updates = {"revertToVersionId": revert} if revert else {"DICOMUpdates": blobs}
+        more.setdefault("latestVersionId", self.version(image_set))
+        return self.update_image_set_metadata(imageSetId=image_set, updateImageSetMetadataUpdates=updates, **more)
+
+    def copy(self, source, subset=None, into=None, **more):
+        """Returns the image set that has the copies."""
+        information = {"sourceImageSet": {"latestVersionId": self.version(source)}}
+        if subset:
+            information["sourceImageSet"]["DICOMCopies"] = {"copiableAttributes": json.dumps(subset)}
+        if into:
+            information["destinationImageSet"] = {"imageSetId": into, "latestVersionId": self.version(into)}
+        answer = self.copy_image_set(sourceImageSetId=source, copyImageSetInformation=information, **more)
+        return answer["destinationImageSetProperties"]["imageSetId"]
 
     def upload(self, files, **options):
         for key, file in files.items():

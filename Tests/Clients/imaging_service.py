@@ -61,6 +61,32 @@ def series(count=1, side=16, **attributes):
     return instances
 
 
+def rejection(*instances, code="113037"):
+    """A note that rejects these instances of one study."""
+
+    def dataset(**attributes):
+        made = pydicom.Dataset()
+        made.update(attributes)
+        return made
+
+    def reference(instance):
+        return [dataset(ReferencedSOPClassUID=instance.SOPClassUID, ReferencedSOPInstanceUID=instance.SOPInstanceUID)]
+
+    first = instances[0]
+    keywords = ("PatientID", "PatientName", "PatientBirthDate", "AccessionNumber", "StudyInstanceUID")
+    note = dataset(**{keyword: first.get(keyword) for keyword in keywords}, Modality="KO", ValueType="CONTAINER")
+    note.SOPClassUID = pydicom.uid.KeyObjectSelectionDocumentStorage
+    note.SeriesInstanceUID, note.SOPInstanceUID = generate_uid(), generate_uid()
+    note.ConceptNameCodeSequence = [dataset(CodeValue=code, CodingSchemeDesignator="DCM", CodeMeaning="Rejected")]
+    note.ContentSequence = [dataset(ValueType="IMAGE", ReferencedSOPSequence=reference(each)) for each in instances]
+    parts = [dataset(SeriesInstanceUID=one.SeriesInstanceUID, ReferencedSOPSequence=reference(one)) for one in instances]
+    evidence = dataset(StudyInstanceUID=first.StudyInstanceUID, ReferencedSeriesSequence=parts)
+    note.CurrentRequestedProcedureEvidenceSequence = [evidence]
+    note.file_meta = pydicom.dataset.FileMetaDataset()
+    note.file_meta.TransferSyntaxUID = pydicom.uid.ExplicitVRLittleEndian
+    return note
+
+
 def file_of(instance):
     file = io.BytesIO()
     instance.save_as(file, enforce_file_format=True)

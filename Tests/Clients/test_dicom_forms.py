@@ -118,7 +118,9 @@ def test_an_instance_is_the_same_in_every_transfer_syntax(service):
     assert causes(stow(service.url, [round_trip(service, sent, "*"), *forms])) == []
     forms[0][0x00111002][0][0x00111001].value = "odds"
     forms[1].PixelData = b"\1" + sent.PixelData[1:]
-    assert len(causes(stow(service.url, forms))) == 2
+    [cause] = causes(stow(service.url, forms))
+    assert cause.startswith("file 2: this instance is stored with other pixels")
+    assert b"odds" in file_of(service.web.retrieve_instance(*uids(sent)))
 
 
 @pytest.mark.parametrize(

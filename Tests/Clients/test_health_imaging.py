@@ -85,8 +85,6 @@ def test_a_datastore_keeps_its_tags_and_its_key(service):
 def test_what_has_no_effect_is_refused(store):
     for more in ({"lambdaAuthorizerArn": "a"}, {"losslessStorageFormat": "JPEG_2000_LOSSLESS"}):
         assert refusal(store.aws.create_datastore, **more) == INVALID
-    with pytest.raises(store.aws.exceptions.ValidationException, match="does not serve ListImageSetVersions"):
-        store.list_image_set_versions(imageSetId="0" * 32)
     for more in ({"maxResults": 51}, {"nextToken": "abc"}):
         assert refusal(store.search_image_sets, **more) == INVALID
     for operator, *values in (

@@ -100,7 +100,7 @@ def test_repeats_count_once_also_at_the_same_time(service):
     assert count(service, sent[0]) == len(service.web.retrieve_study_metadata(sent[0].StudyInstanceUID)) == 12
 
 
-def test_other_content_and_another_patient_wait_for_a_deletion(service):
+def test_other_pixels_and_another_patient_wait_for_a_deletion(service):
     before, [first] = keys(service), series()
     service.web.store_instances([with_large_metadata(first)])
     written, changed = keys(service) - before, copy.deepcopy(first)
@@ -109,7 +109,7 @@ def test_other_content_and_another_patient_wait_for_a_deletion(service):
     [renamed] = series(StudyInstanceUID=first.StudyInstanceUID, SeriesInstanceUID=first.SeriesInstanceUID, PatientName="B^C")
     answer = stow(service.url, [changed, stranger, renamed])
     assert answer.status_code == 409 and keys(service) - before == written
-    assert "other content" in causes(answer)[0] and "another patient" in causes(answer)[1]
+    assert "other pixels" in causes(answer)[0] and "another patient" in causes(answer)[1]
     assert "PatientName" in causes(answer)[2]
     assert service.web.retrieve_instance(*uids(first), UNCOMPRESSED) == first
     service.web.delete_study(first.StudyInstanceUID)

@@ -11,7 +11,7 @@ from clusters import BINARY, ROOT
 from conftest import running
 from dose_reports import HEAD, code, coded, container, event, measure, report, scan
 from hl7_department import Department, message, order, pid, segment
-from imaging_service import DEFAULT_DATASTORE, series, serving, stow
+from imaging_service import DEFAULT_DATASTORE, rejection, series, serving, stow
 from postgres import psql
 from pydicom.uid import EnhancedSRStorage, generate_uid
 from waiting import eventually, until
@@ -142,6 +142,15 @@ def test_what_cannot_be_read_is_shown_and_not_summed(site):
         "REPORT||the report has no readable irradiation event",
     )
     site.of_patient(study, "events, dlp_mgy_cm, problems, first_date", "7|2|7|2024-07-15")
+
+
+def test_a_rejected_report_leaves_the_dose(site):
+    study = site.study()
+    wrong = report(study, scan(100))
+    site.send(wrong, report(study, scan(20)))
+    site.of_patient(study, "dlp_mgy_cm", "120")
+    site.send(rejection(wrong), wrong)
+    site.of_patient(study, "dlp_mgy_cm", "20")
 
 
 def test_an_event_counts_once_across_datastores_studies_and_merges(site):

@@ -161,6 +161,22 @@ def test_policies_decide_about_each_image_set(guarded):
     eventually(lambda: code(guarded.web(study(own), key=key)), UNKNOWN)
 
 
+def test_a_change_needs_the_right_to_each_image_set_and_is_audited(guarded):
+    first = scan()
+    assert guarded.store([first, *series(PatientID=first.PatientID, StudyInstanceUID=first.StudyInstanceUID)]).ok
+    own, other = guarded.sets(first)
+    name, key = guarded.holder(allowing("medical-imaging:*", Resource=f"{ARN}/imageset/{own}"))
+    aws, blob = guarded.aws(key), json.dumps({"Study": {"DICOM": {"StudyDescription": "Knee"}}})
+    update = {"latestVersionId": "1", "updateImageSetMetadataUpdates": {"DICOMUpdates": {"updatableAttributes": blob}}}
+    copy = {"sourceImageSetId": own, "copyImageSetInformation": {"sourceImageSet": {"latestVersionId": "1"}}}
+    assert outcome(aws.copy_image_set, **DEFAULT, **copy) == DENIED
+    assert outcome(aws.list_image_set_versions, **DEFAULT, imageSetId=other) == DENIED
+    assert outcome(aws.update_image_set_metadata, **DEFAULT, imageSetId=own, includeStudyImageSets=True, **update) == DENIED
+    assert outcome(aws.update_image_set_metadata, **DEFAULT, imageSetId=own, **update) == "ok"
+    trail = {entry[1:] for entry in guarded.who(first.PatientID) if entry[0] == name}
+    assert trail >= {("UpdateImageSetMetadata", "allowed"), ("CopyImageSet", "refused"), ("ListImageSetVersions", "refused")}
+
+
 def test_an_import_has_only_the_rights_of_its_caller(guarded):
     bucket, files = new_bucket(guarded.s3), {"in/open": scan(), "in/closed": scan()}
     for name, instance in files.items():

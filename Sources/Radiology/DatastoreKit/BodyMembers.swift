@@ -6,7 +6,6 @@ package import WebService
 /// One JSON object of a request. It refuses members that would have no effect.
 package struct BodyMembers {
   package static let account = "000000000000"
-  private static let bodyBytesMax = 64 << 10
 
   package let json: JSONValue
 
@@ -21,8 +20,8 @@ package struct BodyMembers {
     }
   }
 
-  package init(_ call: any WebCall, taking names: [String]) async throws {
-    let body = try await call.body(bytesMax: Self.bodyBytesMax)
+  package init(_ call: any WebCall, taking names: [String], bytesMax: Int = 64 << 10) async throws {
+    let body = try await call.body(bytesMax: bytesMax)
     try self.init(body.isEmpty ? .object([]) : (try? JSONValue(parsing: body)) ?? .null, of: "The body", taking: names)
   }
 

@@ -52,7 +52,7 @@ package final class ImagingServer: Sendable {
     let dictionary = try images.codec.dictionary()
     let routes =
       DICOMwebRoutes(images: images, ingest: ingest, access: access, dictionary: dictionary).all
-      + HealthImagingAPI.routes(images, access, dictionary)
+      + HealthImagingAPI.routes(images, ingest, access, dictionary)
     let importer = FileImporter(images: images, ingest: ingest, gate: gate, access: access)
     imports = JobQueue(DICOMImportJob.queue, in: images.index.catalogue) {
       try await ImportStep.advance($0, in: $1, importer)
@@ -90,6 +90,7 @@ extension WebError {
     let message = refusal.description.prefix(1).uppercased() + refusal.description.dropFirst() + "."
     switch refusal.kind {
     case .missing: self.init(404, "ResourceNotFoundException", message)
+    case .invalid: self.init(400, "ValidationException", message)
     case .archived, .conflict: self.init(409, "ConflictException", message)
     case .damaged, .tooLarge, .unsupported:
       self.init(406, "NotAcceptableException", "\(message) Ask for the stored form, with transfer-syntax=*.")

@@ -6,6 +6,8 @@ package struct ImageRefusal: Error, CustomStringConvertible {
     /// It contradicts what is stored, or what its request says.
     case conflict
     case missing, archived
+    /// The request itself is wrong, or asks for too much at once.
+    case invalid
   }
 
   package let kind: Kind
@@ -13,6 +15,8 @@ package struct ImageRefusal: Error, CustomStringConvertible {
   package let description: String
 
   package init(_ kind: Kind, _ cause: String) { (self.kind, description) = (kind, cause) }
+
+  static let deletedSet = Self(.missing, "the image set was deleted")
 
   package static func tooLarge(bytesMax: Int) -> Self {
     Self(.tooLarge, "the file is larger than \(bytesMax >> 20) MiB (instanceMiBMax)")
@@ -25,7 +29,7 @@ package struct ImageRefusal: Error, CustomStringConvertible {
     case .unsupported: 0xC122
     case .tooLarge: 0xA701
     case .conflict: 0xA900
-    case .missing, .archived: 0x0110
+    case .missing, .archived, .invalid: 0x0110
     }
   }
 }

@@ -29,6 +29,7 @@ package struct ImageUpkeep: Sendable {
 
   package func run(in chores: Chores) async throws {
     async let _ = chores.repeating("deleted images wait for their removal") { try await collectGarbage() }
+    async let _ = EarlierImages(images: images).run(in: chores)
     try await chores.repeating("studies wait to join their orders") { try await reportChanges() }
   }
 
@@ -46,33 +47,61 @@ package struct ImageUpkeep: Sendable {
     var endings: [[CatalogueChange]] = []
     for note in notes {
       let series = try await images.index.series(at: note.value)
-      if let series, series.value.instanceCount == 0 {
+      if let series, series.value.isUnfinished {
         let isAbandoned = series.value.createdAtMs + Self.writeMsMax < EpochTime.nowMs
         if isAbandoned { try await SeriesKeeper(index: images.index).forget(series, note: note) }
       } else {
-        endings.append([note.removal] + (series.map { [$0.with { $0.isChanged = false }.replacing($0)] } ?? []))
+        endings.append([note.removal] + (series.map { [Self.reported($0).replacing($0)] } ?? []))
       }
     }
-    if !endings.isEmpty { try await report(study) }
+    guard !endings.isEmpty else { return }
+    try await images.keeper.describe(study)
+    try await report(study)
     for changes in endings { _ = try await catalogue.commit(changes, usesToken: false) }
   }
 
+  private static func reported(_ series: SeriesRow) -> SeriesRow {
+    series.with {
+      $0.isChanged = false
+      $0.hasShrunk = nil
+    }
+  }
+
   private func collectGarbage() async throws {
-    let catalogue = images.index.catalogue
+    try await catalogue.visit(InstanceDeletion.files) { note in
+      for key in note.value { try await images.bucket.delete(key) }
+      _ = try await catalogue.commit([note.removal], usesToken: false)
+    }
     try await catalogue.visit(SeriesPlace.garbage, before: "\(EpochTime.nowMs)") { note in
       let place = note.value
       for prefix in [place.filePrefix, place.detailsPrefix] {
         try await images.bucket.visit(prefix) { try await images.bucket.delete($0.name) }
       }
-      while true {
-        let rows = images.index.instances(of: place, pageRows: Self.deletesPerCommit).prefix(Self.deletesPerCommit)
-        let removals = try await rows.reduce(into: []) { $0.append($1.removal) }
-        if removals.isEmpty { break }
-        _ = try await catalogue.commit(removals, usesToken: false)
+      let claims = InstanceClaims(index: images.index, datastore: place.study.datastore)
+      for shelf in [place.instances, place.formerInstances] {
+        try await empty(shelf) { rows in
+          var removals: [CatalogueChange?] = []
+          for name in Set(rows.map(\.value.name)) { removals.append(try await claims.removal(of: name, by: place)) }
+          return removals.compactMap(\.self)
+        }
       }
+      try await empty(place.versions) { _ in [] }
+      try await Rejections(index: images.index, study: place.study).removeAll(by: place)
       let sets = SeriesPlace.all(in: place.study.datastore)
       let pointer = note.name.hasSuffix("last") ? try await catalogue.get(place.imageSet, in: sets) : nil
       _ = try await catalogue.commit([note.removal, pointer?.removal].compactMap(\.self), usesToken: false)
+    }
+  }
+
+  /// - Parameter dependants: the removals that go with some rows.
+  private func empty<Value>(
+    _ shelf: Shelf<Value>, dependants: ([Shelf<Value>.Row]) async throws -> [CatalogueChange]
+  ) async throws {
+    while true {
+      let page = ShelfCursor(shelf, in: catalogue, pageRows: Self.deletesPerCommit).prefix(Self.deletesPerCommit)
+      let rows: [Shelf<Value>.Row] = try await page.reduce(into: []) { $0.append($1) }
+      if rows.isEmpty { return }
+      _ = try await catalogue.commit(rows.map(\.removal) + dependants(rows), usesToken: false)
     }
   }
 }

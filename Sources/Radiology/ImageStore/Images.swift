@@ -5,6 +5,7 @@ internal import Digests
 internal import DocumentKit
 internal import Environment
 package import ImageKit
+internal import Items
 package import Logging
 internal import OS
 package import ObjectStores
@@ -27,6 +28,8 @@ package struct Images: Sendable {
   package let codec: DICOMCodec
   private let readers = TaskTurns()
 
+  var keeper: SeriesKeeper { SeriesKeeper(index: index, hasChart: settings.orders != nil) }
+
   package init(_ settings: ImagingSettings, client: DynamoClient, registry: inout MetricRegistry) throws {
     self.settings = settings
     index = ImageIndex(catalogue: DocumentCatalogue(client, table: settings.table))
@@ -46,7 +49,15 @@ package struct Images: Sendable {
     }
   }
 
+  /// With the edits of the instance and of its series.
   package func details(of instance: InstanceRow, in series: SeriesPlace) async throws -> InstanceDetails {
+    let stored = try await storedDetails(of: instance, in: series)
+    guard let edits = AttributeEdits.joining(instance.value.edits, series.edits) else { return stored }
+    let metadata = try stored.attributes().edited(by: edits).json.serialized
+    return InstanceDetails(layoutJSON: stored.layoutJSON, metadata: metadata)
+  }
+
+  func storedDetails(of instance: InstanceRow, in series: SeriesPlace) async throws -> InstanceDetails {
     let record = instance.value
     guard instance.attachment.isEmpty else {
       return try InstanceDetails(packed: instance.attachment, size: record.detailsBytes)
@@ -58,11 +69,19 @@ package struct Images: Sendable {
     return try InstanceDetails(packed: packed, size: record.detailsBytes)
   }
 
+  /// With the edits of the instance and of its series.
+  ///
   /// - Parameter restores: whether a request for an archived file begins the restore of its series.
   package func file(of instance: InstanceRow, in series: SeriesPlace, restores: Bool = true) async throws -> StoredDICOM
   {
+    let stored = try await storedFile(of: instance, in: series, restores: restores)
+    guard let edits = AttributeEdits.joining(instance.value.edits, series.edits) else { return stored }
+    return try await codec.edit(stored, edits)
+  }
+
+  func storedFile(of instance: InstanceRow, in series: SeriesPlace, restores: Bool = true) async throws -> StoredDICOM {
     let bytes = try await checkedFile(of: instance, in: series, restores: restores)
-    return StoredDICOM(bytes: bytes, note: try await details(of: instance, in: series).layout().note)
+    return StoredDICOM(bytes: bytes, note: try await storedDetails(of: instance, in: series).layout().note)
   }
 
   /// For a small result of a file. A viewer asks for many at once, and each would hold the whole file.
@@ -111,7 +130,8 @@ package struct Images: Sendable {
 
   /// Visits the structured reports, and one instance for each distinct statement about contrast. It needs no pixels.
   package func visitNotableInstances(of series: SeriesRecord, _ body: (DICOMSet) throws -> Void) async throws {
-    if series.hasStructuredReports {
+    // A later version may lack the instances that stand for the statements, or have other statements.
+    if series.hasStructuredReports || series.version.number > 1 {
       for try await instance in index.instances(of: series.place) where instance.hasDetails {
         try await body(details(of: instance, in: series.place).attributes())
       }

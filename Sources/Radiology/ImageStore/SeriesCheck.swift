@@ -22,7 +22,12 @@ package struct SeriesCheck {
       check.count()
       let state = try await state(of: instance, in: series)
       if state == .expired { check.result.expired += 1 }
-      if state.isWrong { lost += 1 }
+      if state.isWrong {
+        // The instance may just have been deleted.
+        let present = try await images.index.instance(named: instance.name, of: series.place)
+        guard present?.value.fileName == instance.value.fileName else { continue }
+        lost += 1
+      }
       guard state.isWrong != (instance.value.isLost == true) else { continue }
       if check.repairs {
         try await mark(instance, in: series.place, isLost: state.isWrong)
@@ -59,7 +64,9 @@ package struct SeriesCheck {
         $0.isChanged = true
       }
       var changes = [instance.with { $0.isLost = isLost ? true : nil }.replacing(instance), counted.replacing(series)]
-      if !series.value.isChanged { changes.append(SeriesPlace.changed.row(place.imageSet, place).replacing(nil)) }
+      if !series.value.isChanged {
+        changes.append(SeriesPlace.changed.row(place.imageSet, place.pointer).replacing(nil))
+      }
       return try await images.index.catalogue.commit(changes, usesToken: false)
     }
   }

@@ -11,7 +11,7 @@ namespace {
 constexpr char unicode[] = "ISO_IR 192";
 
 void require(const OFCondition& result) {
-  if (result.bad()) throw damaged("the patient's attributes cannot be replaced");
+  if (result.bad()) throw damaged("the attributes cannot be replaced");
 }
 
 // Private attributes without a VR keep their bytes.
@@ -53,18 +53,36 @@ DcmItem& addModification(DcmItem& set, const std::string& time) {
   return *originals;
 }
 
-}  // namespace
-
-void coerce(DcmDataset& set, const std::string& time, const std::vector<Replacement>& replacements) {
+void allowTexts(DcmDataset& set, const std::vector<Replacement>& replacements) {
   if (findText(set, DCM_SpecificCharacterSet) != unicode &&
       !std::all_of(replacements.begin(), replacements.end(), isASCII)) {
     convertToUnicode(set, CharacterSet());
     require(set.putAndInsertString(DCM_SpecificCharacterSet, unicode));
   }
+}
+
+DcmTagKey keyOf(const std::string& digits) {
+  const unsigned long number = std::stoul(digits, nullptr, 16);
+  return DcmTagKey(number >> 16, number & 0xFFFF);
+}
+
+}  // namespace
+
+void edit(DcmDataset& set, const std::vector<Replacement>& replacements) {
+  allowTexts(set, replacements);
+  for (const auto& [digits, vr, text] : replacements) {
+    set.findAndDeleteElement(keyOf(digits));
+    if (vr.empty()) continue;
+    const DcmTag tag(keyOf(digits), DcmVR(vr.c_str()));
+    require(text.empty() ? set.insertEmptyElement(tag) : set.putAndInsertString(tag, text.c_str()));
+  }
+}
+
+void coerce(DcmDataset& set, const std::string& time, const std::vector<Replacement>& replacements) {
+  allowTexts(set, replacements);
   DcmItem& originals = addModification(set, time);
   for (const auto& [digits, vr, text] : replacements) {
-    const unsigned long number = std::stoul(digits, nullptr, 16);
-    const DcmTag tag(DcmTagKey(number >> 16, number & 0xFFFF), DcmVR(vr.c_str()));
+    const DcmTag tag(keyOf(digits), DcmVR(vr.c_str()));
     keepOriginal(set, tag, originals);
     // A number means little without its issuer.
     if (tag == DCM_PatientID && set.tagExists(DCM_IssuerOfPatientID))

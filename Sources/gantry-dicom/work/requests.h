@@ -20,6 +20,9 @@ struct Replacement {
 // Replaces top-level values, and notes the former ones in OriginalAttributesSequence.
 void coerce(DcmDataset& set, const std::string& time, const std::vector<Replacement>& replacements);
 
+// Replaces top-level attributes, and leaves no trace of the former ones. An empty VR removes the attribute.
+void edit(DcmDataset& set, const std::vector<Replacement>& replacements);
+
 // Frames count from 1. A bound of 0 is no bound.
 std::string render(StoredFile file, size_t frame, const std::string& type, size_t widthMax, size_t heightMax);
 

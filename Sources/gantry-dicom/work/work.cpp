@@ -39,15 +39,25 @@ std::string unpacked(StoredFile file) {
   return fileOf(*file.set, explicitSyntax);
 }
 
-// The request is `coerce NOTE STORED FORM TIME`, and then three parts for each attribute.
+// Three parts for each attribute end the request.
+std::vector<Replacement> replacementsIn(const Message& request, size_t start) {
+  std::vector<Replacement> replacements;
+  for (size_t at = start; at + 2 < request.size(); at += 3)
+    replacements.push_back({request[at], request[at + 1], request[at + 2]});
+  return replacements;
+}
+
+// The request begins `coerce NOTE STORED FORM TIME`.
 std::string coerced(StoredFile file, const Message& request) {
   const bool unpacks = request[3] == "unpacked";
   if (unpacks) file.unpack();
-  std::vector<Replacement> replacements;
-  for (size_t at = 5; at + 2 < request.size(); at += 3)
-    replacements.push_back({request[at], request[at + 1], request[at + 2]});
-  coerce(*file.set, request[4], replacements);
+  coerce(*file.set, request[4], replacementsIn(request, 5));
   return fileOf(*file.set, unpacks ? explicitSyntax : file.note.syntax);
+}
+
+std::string edited(StoredFile file, const Message& request) {
+  edit(*file.set, replacementsIn(request, 3));
+  return fileOf(*file.set, file.note.syntax);
 }
 
 Message valueAt(const std::string& path, StoredFile file) {
@@ -69,6 +79,7 @@ Message serve(Message request, size_t bytesMax) {
   }
   if (is("unpack", 2)) return ok(unpacked(stored(1, 2)));
   if (request[0] == "coerce" && request.size() > 5) return ok(coerced(stored(1, 2), request));
+  if (request[0] == "edit" && request.size() > 3) return ok(edited(stored(1, 2), request));
   if (is("frame", 2)) return ok(decodeFrame(request[2], Note::parse(request[1])));
   if (is("value", 3)) return valueAt(request[2], stored(1, 3));
   if (is("compare", 4)) return ok(areSame(stored(1, 3), stored(2, 4)) ? "same" : "different");

@@ -49,6 +49,9 @@ package struct Shelf<Value: Codable & Sendable>: Equatable, Sendable {
     Row(shelf: self, name: name, value: value, attachment: attachment)
   }
 
+  /// Lets a transaction hold only if this name is free.
+  package func absence(of name: String) -> CatalogueChange { CatalogueChange(.check(key: key(name)), ifVersion: nil) }
+
   func key(_ name: String) -> AttributeMap {
     var key = AttributeMap()
     key[named: "PK"] = .text(partition)

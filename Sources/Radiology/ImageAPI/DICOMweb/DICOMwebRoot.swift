@@ -14,6 +14,6 @@ struct DICOMwebRoot {
   }
 
   func bulkData(of instance: InstanceRow, in series: SeriesPlace) -> String {
-    url([series.study.uid, series.uid, instance.value.uid]) + "/bulkdata/"
+    url([series.study.uid, series.name, instance.value.uid]) + "/bulkdata/"
   }
 }

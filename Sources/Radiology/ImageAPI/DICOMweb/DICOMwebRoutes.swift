@@ -34,7 +34,13 @@ struct DICOMwebRoutes: Sendable {
         try await FrameCall($0).picture(isThumbnail: false)
       },
       routes("DELETE", [study, series], "DeleteImageSet") {
-        for (place, _) in try await $0.allowedSeries(withHeld: true) { try await images.delete(place) }
+        for (place, _) in try await $0.allowedSeries(withHidden: true) { try await images.delete(place) }
+        return WebAnswer(204)
+      },
+      routes("DELETE", [instance], "DeleteImageSet") {
+        let place = try await $0.allowedSeries(withHidden: true)[0].place
+        let deletion = InstanceDeletion(of: $0.call.parameters["instance"] ?? "", in: place, index: images.index)
+        guard try await deletion.run() else { throw ImageRefusal(.missing, "there is no such instance") }
         return WebAnswer(204)
       },
     ].flatMap(\.self)

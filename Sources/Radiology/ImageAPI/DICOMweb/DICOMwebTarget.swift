@@ -28,18 +28,19 @@ struct DICOMwebTarget {
 
   /// At least one. Only a caller with rights to the datastore learns that there is none.
   ///
-  /// - Parameter withHeld: whether a study has its doubtful series too. A request that names one always gets it.
-  func allowedSeries(withHeld: Bool = false) async throws -> [(place: SeriesPlace, identity: StudyIdentity?)] {
+  /// - Parameter withHidden: whether doubtful series, rejected series and copies count too. A request that names a
+  ///   doubtful series or a copy always gets it.
+  func allowedSeries(withHidden: Bool = false) async throws -> [(place: SeriesPlace, identity: StudyIdentity?)] {
     let wantedSet = call.query.first { $0.name == "imageSetId" }?.value
     let place = StudyPlace(datastore: datastore, uid: call.parameters["study"] ?? "")
     let isValid = ImageIndex.isUID(datastore) && ImageIndex.isUID(place.uid)
     let images = images
     async let shown = isValid ? images.shownStudy(at: place) : nil
-    var rows = isValid ? try await namedSeries(of: place) : []
+    var rows = isValid ? try await namedSeries(of: place, withHidden: withHidden, wantedSet: wantedSet) : []
     let study = try await shown
     if let wantedSet {
       rows.removeAll { $0.value.place.imageSet != wantedSet }
-    } else if let study, !withHeld, call.parameters["series"] == nil {
+    } else if let study, !withHidden, call.parameters["series"] == nil {
       rows = try rows.filter(study.includes)
     }
     if rows.isEmpty {
@@ -73,7 +74,13 @@ struct DICOMwebTarget {
     }
   }
 
-  private func namedSeries(of study: StudyPlace) async throws -> [SeriesRow] {
+  private func namedSeries(of study: StudyPlace, withHidden: Bool, wantedSet: String?) async throws -> [SeriesRow] {
+    if withHidden || wantedSet != nil {
+      return try await images.index.imageSets(of: study).filter { row in
+        let names = [nil, row.name, wantedSet == nil ? nil : row.value.place.uid]
+        return (withHidden || row.value.isShown) && names.contains(call.parameters["series"])
+      }
+    }
     guard let uid = call.parameters["series"] else { return try await images.index.series(of: study) }
     return try await images.index.series(uid, of: study).map { [$0] } ?? []
   }

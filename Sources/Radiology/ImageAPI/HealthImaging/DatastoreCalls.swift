@@ -14,8 +14,10 @@ struct DatastoreCalls: Sendable {
   private static let format = "HTJ2K"
   private static let members = ["datastoreName", "clientToken", "tags", "kmsKeyArn", "losslessStorageFormat"]
 
-  let index: ImageIndex
+  let images: Images
   let access: ImageAccess
+
+  private var index: ImageIndex { images.index }
 
   var routes: [WebRoute] {
     [
@@ -76,6 +78,7 @@ struct DatastoreCalls: Sendable {
     guard id != ImagingSettings.defaultDatastore else {
       throw WebError.inConflict("The default datastore gets the department's images. It cannot be deleted.")
     }
+    try await deleteRejectedStudies(in: id)
     try await DocumentCatalogue.retrying {
       let known = try await row(id)
       if known.value.deletedAtMs != nil { return true }
@@ -85,6 +88,17 @@ struct DatastoreCalls: Sendable {
       return try await index.catalogue.commit([known.with { $0.deletedAtMs = EpochTime.nowMs }.replacing(known)])
     }
     return answer(id, "DELETING")
+  }
+
+  /// No search finds them, so they go with their datastore. It does nothing if the datastore has other images.
+  private func deleteRejectedStudies(in id: String) async throws {
+    var withdrawn: [SeriesPlace] = []
+    for try await study in index.studies(in: id) {
+      let sets = try await index.imageSets(of: study.value.place)
+      guard sets.allSatisfy(\.value.isWithdrawn) else { return }
+      withdrawn += sets.map(\.value.place)
+    }
+    for place in withdrawn { try await images.delete(place) }
   }
 
   /// Also a deleted one.

@@ -5,10 +5,8 @@ internal import ImageStore
 internal import Items
 internal import WebService
 
-/// An image set is one series. It is always primary, and has one version.
+/// An image set is one series, or a copy of one.
 struct ImageSetCalls: Sendable {
-  static let version = 1
-
   let images: Images
   let access: ImageAccess
   let dictionary: DICOMDictionary
@@ -32,9 +30,14 @@ struct ImageSetCalls: Sendable {
       let series: SeriesRow? = if let place { try await images.index.series(at: place) } else { nil }
       let patient: DICOMSet? = if let series { try await images.presentAttributes(of: series) } else { nil }
       try await call.require(access.to(operation, datastore: datastore, imageSet: id, patient: patient))
-      guard let place, series?.value.instanceCount != 0 else { throw WebError.noSuch("image set") }
-      if let version = call.option("version"), Int(version) != Self.version { throw WebError.noSuch("version") }
-      return try await serve(call, place, series)
+      guard let place else { throw WebError.noSuch("image set") }
+      guard let series else { return try await serve(call, place, nil) }
+      guard series.value.isShown || (series.value.isWithdrawn && operation == "DeleteImageSet") else {
+        throw WebError.noSuch("image set")
+      }
+      let number = call.option("version").map { Int($0) ?? 0 } ?? series.value.version.number
+      guard let version = try await images.index.version(number, of: series) else { throw WebError.noSuch("version") }
+      return try await serve(call, place, version)
     }
   }
 
@@ -52,13 +55,14 @@ struct ImageSetCalls: Sendable {
   }
 
   private func get(_ call: any WebCall, _ place: SeriesPlace, _ series: SeriesRow?) -> WebAnswer {
-    let state = series == nil ? state(of: place, "DELETED", "DELETED") : state(of: place, "ACTIVE", "CREATED")
+    let deleted = state(of: place, "DELETED", "DELETED").setting([
+      "versionId": .text("1"), "isPrimary": .bool(place.isPrimary),
+    ])
     return WebAnswer(
-      json: state.setting([
-        "versionId": .text("\(Self.version)"), "isPrimary": .bool(true),
+      json: (series?.value.properties ?? deleted).setting([
+        "datastoreId": .text(place.study.datastore),
+        "imageSetWorkflowStatus": series.map { .text($0.value.version.status.rawValue) },
         "imageSetArn": .text(access.arn(datastore: place.study.datastore, imageSet: place.imageSet)),
-        "createdAt": series.map { .timestamp(ms: $0.value.createdAtMs) },
-        "updatedAt": series.map { .timestamp(ms: $0.value.updatedAtMs) },
       ]))
   }
 
@@ -73,9 +77,12 @@ struct ImageSetCalls: Sendable {
   private func frame(_ call: any WebCall, _ place: SeriesPlace, _ series: SeriesRow?) async throws -> WebAnswer {
     guard series != nil else { throw WebError.noSuch("image set") }
     let text = try await BodyMembers(call, taking: ["imageFrameId"]).text("imageFrameId")
-    guard let frame = ImageFrame(id: try BodyMembers.id(text, named: "imageFrameId")),
-      let instance = try await images.index.instance(named: frame.instance, of: place)
-    else { throw WebError.noSuch("image frame") }
+    guard let frame = ImageFrame(id: try BodyMembers.id(text, named: "imageFrameId")) else {
+      throw WebError.noSuch("image frame")
+    }
+    var instance = try await images.index.instance(named: frame.instance, of: place)
+    if instance == nil { instance = try await images.index.formerInstance(named: frame.instance, of: place) }
+    guard let instance else { throw WebError.noSuch("image frame") }
     let layout = try await images.details(of: instance, in: place).layout()
     let stored = try await images.frame(frame.number, of: instance, layout, in: place)
     return WebAnswer(type: ImageFrame.contentType(of: layout.syntax), stored.bytes)

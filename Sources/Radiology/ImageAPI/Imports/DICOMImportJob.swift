@@ -82,6 +82,8 @@ struct DICOMImportJob: QueuedJob {
 struct ImportedFile: Codable, Sendable {
   let key: String
   var imageSet: String?
+  /// Of the image set. Earlier releases had only 1.
+  var version: Int?
   /// Its UID. Two files may hold the same instance.
   var instance: String?
   /// A status of DICOM.

@@ -40,7 +40,7 @@ struct FileImporter: Sendable {
       try await pass.require(access.to("StartDICOMImportJob", datastore: job.datastore, patient: instance.attributes))
       let receipt = try await ingest.store(instance, in: job.datastore)
       return ImportedFile(
-        key: object.name, imageSet: receipt.series.imageSet, instance: instance.uid,
+        key: object.name, imageSet: receipt.series.imageSet, version: receipt.version, instance: instance.uid,
         warning: instance.warning?.dicomStatus, cause: instance.warning?.cause)
     } catch let refusal as ImageRefusal where refusal.kind != .missing {
       throw refusal.kind == .conflict ? WebError.inConflict(refusal.description) : .invalid(refusal.description)

@@ -25,12 +25,14 @@ struct ImportOutput {
   func write() async throws {
     var (successes, failures, warnings) = ([UInt8](), [UInt8](), [UInt8]())
     var (instances, total) = ([String: Set<String>](), 0)
+    var versions: [String: Int] = [:]
     try await images.index.catalogue.visit(job.outcomes) { row in
       total += row.value.count
       for file in row.value {
         if let imageSet = file.imageSet, let instance = file.instance {
           instances[imageSet, default: []].insert(instance)
-          successes += line(file, ["importResponse": json(imageSet)])
+          versions[imageSet] = max(versions[imageSet] ?? 1, file.version ?? 1)
+          successes += line(file, ["importResponse": json(imageSet, version: file.version)])
           if file.warning != nil { warnings += line(file, ["importResponse": json(imageSet, warningOf: file)]) }
         } else {
           failures += line(
@@ -40,7 +42,7 @@ struct ImportOutput {
     }
     guard total == job.scannedCount else { throw CommandError("another server has ended this job") }
     let (bucket, prefix) = (job.request.output.bucket(beside: images.bucket), job.request.output.prefix)
-    let files = [successes, failures, warnings, manifest(instances.mapValues(\.count)).serialized]
+    let files = [successes, failures, warnings, manifest(instances.mapValues(\.count), versions: versions).serialized]
     for (name, bytes) in zip(Self.names, files) {
       try await bucket.put(
         bytes, at: prefix + name, type: "application/\(name.hasSuffix(".json") ? "json" : "x-ndjson")")
@@ -51,9 +53,9 @@ struct ImportOutput {
     JSONValue.members(["inputFile": .text(file.key)]).setting(outcome).serialized + [UInt8(ascii: "\n")]
   }
 
-  private func json(_ imageSet: String) -> JSONValue {
+  private func json(_ imageSet: String, version: Int?) -> JSONValue {
     .members([
-      "imageSetId": .text(imageSet), "imageSetVersion": .integer(ImageSetCalls.version), "isPrimary": .bool(true),
+      "imageSetId": .text(imageSet), "imageSetVersion": .integer(version ?? 1), "isPrimary": .bool(true),
     ])
   }
 
@@ -62,12 +64,14 @@ struct ImportOutput {
       "warning_reason_code": .integer(file.warning), "type": .text("DataSetDoesNotMatchSOPClass"),
       "message": .text(file.cause),
     ])
-    return json(imageSet).setting(["warnings": .array([warning])])
+    return json(imageSet, version: file.version).setting(["warnings": .array([warning])])
   }
 
-  private func manifest(_ counts: [String: Int]) -> JSONValue {
+  private func manifest(_ counts: [String: Int], versions: [String: Int]) -> JSONValue {
     let (request, output) = (job.request, job.request.output.uri)
-    let sets = counts.sorted { $0.key < $1.key }.map { json($0).setting(["numberOfMatchedSOPInstances": .integer($1)]) }
+    let sets = counts.sorted { $0.key < $1.key }.map {
+      json($0, version: versions[$0]).setting(["numberOfMatchedSOPInstances": .integer($1)])
+    }
     let summary = JSONValue.members([
       "jobId": .text(request.id), "datastoreId": .text(request.datastore), "inputS3Uri": .text(request.input.uri),
       "outputS3Uri": .text(output), "successOutputS3Uri": .text("\(output)SUCCESS/"),

@@ -42,6 +42,7 @@ final class StudyReading {
     for id in Set(imageSets).subtracting(study.imageSets) {
       if let place = try await images.index.deletedSet(id, in: known) { study.deletedSeries.insert(place.uid) }
     }
+    study.deletedSeries.formUnion(all.filter { $0.record.hasShrunk == true }.map(\.record.place.uid))
     isOnItsWay = !study.deletedSeries.isEmpty || all.contains { $0.record.isChanged }
     return study
   }

@@ -1,4 +1,5 @@
 internal import ImageKit
+internal import Items
 internal import NIOCore
 internal import NIOPosix
 internal import OS
@@ -43,6 +44,15 @@ package final class DICOMCodec: Sendable {
   {
     let words = [unpacks ? "unpacked" : "stored", time] + changes.flatMap { ["\($0.tag)", $0.vr, $0.text] }
     return try await call(["coerce", file.note], [file.bytes] + words.map { Array($0.utf8) })[0]
+  }
+
+  func edit(_ file: StoredDICOM, _ edits: AttributeEdits) async throws -> StoredDICOM {
+    let set = DICOMSet().edited(by: edits)
+    let words = edits.elements.keys.sorted().flatMap { tag -> [String] in
+      ["\(tag)", set.elements[tag]?["vr"]?.text ?? "", set.texts(tag).joined(separator: "\\")]
+    }
+    let bytes = try await call(["edit", file.note], [file.bytes] + words.map { Array($0.utf8) })[0]
+    return StoredDICOM(bytes: bytes, note: file.note)
   }
 
   /// The pixels, as the instance's metadata describes them.

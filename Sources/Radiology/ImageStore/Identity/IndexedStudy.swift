@@ -35,17 +35,7 @@ package struct IndexedStudy: Sendable {
 
   /// Rewrites the study's row and its rows on the lists. It does nothing if another writer was quicker.
   package func follow(_ chart: ChartedStudy) async throws {
-    let wanted = try wantedRow(for: chart) ?? row.with { _ in }
-    let entries = try wanted.entries()
-    var changes = [wanted.replacing(row)]
-    for (list, name) in entries {
-      let old = try await index.catalogue.get(name, in: list)
-      changes.append(list.row(name, wanted.value, attachment: wanted.attachment).replacing(old))
-    }
-    for (list, name) in try row.entries() where !entries.contains(where: { $0.list == list && $0.name == name }) {
-      if let old = try await index.catalogue.get(name, in: list) { changes.append(old.removal) }
-    }
-    _ = try await index.catalogue.commit(changes)
+    try await SeriesKeeper(index: index).rewrite(row, as: wantedRow(for: chart) ?? row.with { _ in })
   }
 
   /// Nil if the row is right.

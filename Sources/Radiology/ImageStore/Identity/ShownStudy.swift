@@ -23,14 +23,20 @@ package struct ShownStudy: Sendable {
   /// A new series that differs from its study is held until the chart has judged it.
   package func includes(_ series: SeriesRow) throws -> Bool {
     let id = series.value.place.imageSet
+    // The chart judges no copy, and no series without instances.
+    if !series.value.place.isPrimary || series.value.isWithdrawn {
+      return try sent.agrees(with: series.uneditedAttributes())
+    }
     if identity?.held.contains(id) == true { return false }
     if !hasChart || !series.value.isChanged || identity?.accepted.contains(id) == true { return true }
     return try sent.agrees(with: series.attributes())
   }
 
-  /// Nil for a held series, which keeps what was sent.
+  /// Nil for a held series, which keeps what was sent, and for a copy that an update has given another patient.
   package func identity(of series: SeriesRow) throws -> StudyIdentity? {
-    try identity != nil && includes(series) ? identity : nil
+    let place = series.value.place
+    if !place.isPrimary, DICOMTag.ofPatient.contains(where: { place.edits?.elements[$0] != nil }) { return nil }
+    return try identity != nil && includes(series) ? identity : nil
   }
 }
 

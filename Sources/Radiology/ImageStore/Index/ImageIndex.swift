@@ -6,7 +6,7 @@ internal import OS
 package struct ImageIndex: Sendable {
   /// Each has a list of studies for each of its values.
   package static let listedTags: [DICOMTag] = [.accessionNumber, .patientID]
-  private static let instancesPerPage = 64
+  static let instancesPerPage = 64
 
   package let catalogue: DocumentCatalogue
 
@@ -38,13 +38,20 @@ package struct ImageIndex: Sendable {
     return ShelfCursor(list, in: catalogue, names: names, isDescending: isDescending)
   }
 
+  /// The series that searches show.
   package func series(of study: StudyPlace) async throws -> [SeriesRow] {
-    Self.isUID(study.uid) ? try await catalogue.all(study.series).filter { $0.value.instanceCount > 0 } : []
+    try await imageSets(of: study).filter { $0.value.instanceCount > 0 && $0.value.place.isPrimary }
   }
 
+  /// Also the copies, and the hidden ones.
+  package func imageSets(of study: StudyPlace) async throws -> [SeriesRow] {
+    Self.isUID(study.uid) ? try await catalogue.all(study.series) : []
+  }
+
+  /// - Parameter uid: or the id of a copy.
   package func series(_ uid: String, of study: StudyPlace) async throws -> SeriesRow? {
     guard Self.isUID(study.uid), let row = try await get(uid, in: study.series) else { return nil }
-    return row.value.instanceCount > 0 ? row : nil
+    return row.value.isShown ? row : nil
   }
 
   /// Also for an image set that was deleted in the last hour. ``series(at:)`` is nil then.
@@ -53,17 +60,40 @@ package struct ImageIndex: Sendable {
   }
 
   /// Tells a deletion from a loss: a deleted image set leaves a trace until it is reported. So does an empty one, which is no
-  /// deletion: the index was restored to the time before its first instance.
+  /// deletion: the index was restored to the time before its first instance. A set whose instances were all rejected counts
+  /// as deleted.
   package func deletedSet(_ id: String, in datastores: [String]) async throws -> SeriesPlace? {
     for shelf in [SeriesPlace.changed] + datastores.map(SeriesPlace.all) {
-      if let place = try await get(id, in: shelf)?.value { return try await series(at: place) == nil ? place : nil }
+      guard let place = try await get(id, in: shelf)?.value else { continue }
+      guard let series = try await series(at: place) else { return place }
+      return series.value.hasShrunk == true ? place : nil
     }
     return nil
   }
 
   package func series(at place: SeriesPlace) async throws -> SeriesRow? {
-    let row = try await catalogue.get(place.uid, in: place.study.series)
+    let row = try await catalogue.get(place.name, in: place.study.series)
     return row?.value.place.imageSet == place.imageSet ? row : nil
+  }
+
+  /// Throws if the image set is deleted, or has another version than the caller expects.
+  func latest(at place: SeriesPlace, expecting version: Int? = nil) async throws -> SeriesRow {
+    guard let series = try await series(at: place) else { throw ImageRefusal.deletedSet }
+    let latest = series.value.version.number
+    guard version ?? latest == latest else {
+      throw ImageRefusal(.conflict, "the latest version of the image set is \(latest)")
+    }
+    return series
+  }
+
+  package func copies(in datastore: String) -> ShelfCursor<SeriesPlace> {
+    ShelfCursor(SeriesPlace.copies(in: datastore), in: catalogue)
+  }
+
+  /// The series' row as it was at the end of that version.
+  package func version(_ number: Int, of series: SeriesRow) async throws -> SeriesRow? {
+    if number == series.value.version.number { return series }
+    return try await catalogue.get(ImageSetVersion.name(of: number), in: series.value.place.versions)
   }
 
   /// - Parameter pageRows: for a caller that needs only the first few.
@@ -79,6 +109,13 @@ package struct ImageIndex: Sendable {
 
   package func instance(named name: String, of series: SeriesPlace) async throws -> InstanceRow? {
     try await get(name, in: series.instances)
+  }
+
+  /// A row of an instance that only earlier versions have. Nil if it is rejected.
+  package func formerInstance(named name: String, of series: SeriesPlace) async throws -> InstanceRow? {
+    guard Self.isUID(name), try await !Rejections(index: self, study: series.study).contains(name) else { return nil }
+    var rows = ShelfCursor(series.formerRows(of: name), in: catalogue, isDescending: true, pageRows: 1)
+    return try await rows.next()
   }
 
   func addDefaultDatastore() async throws {

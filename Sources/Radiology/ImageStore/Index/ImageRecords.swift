@@ -37,6 +37,8 @@ package struct StudyPlace: Codable, Hashable, Sendable {
 
   var study: Shelf<StudyRecord> { shelf("study") }
   var series: Shelf<SeriesRecord> { shelf("series") }
+  /// By the name of a rejected instance: the image set that has the note.
+  var rejections: Shelf<SeriesPlace> { shelf("rejected") }
 }
 
 /// Its row has the attributes of patient and study from the first instance. Three lists have copies.
@@ -54,7 +56,9 @@ package struct StudyRecord: Codable, Sendable {
 
 /// A series is also an image set. Its row has the attributes of patient, study and series from the first instance.
 package struct SeriesRecord: Codable, Sendable {
-  package let place: SeriesPlace
+  package static let summaryTags = DICOMTag.ofPatient + DICOMTag.ofStudy + DICOMTag.ofSeries
+
+  package internal(set) var place: SeriesPlace
   package let createdAtMs: Int
   package internal(set) var updatedAtMs: Int
   /// The row is written before the first file, and is hidden until then.
@@ -67,8 +71,39 @@ package struct SeriesRecord: Codable, Sendable {
   package internal(set) var isChanged = true
   /// The instances with ``InstanceRecord/isLost``.
   var lostCount: Int?
+  var latestVersion: ImageSetVersion?
+  /// The row's attributes without ``SeriesPlace/edits``, as JSON. Nil if there are none.
+  var uneditedSummary: String?
+  /// A rise fails the writers that have claimed a UID or written a file before it.
+  var epoch: Int?
+  /// Instances were removed on purpose, and the department's table may not know it yet.
+  package internal(set) var hasShrunk: Bool?
+  var hasFormerInstances: Bool?
 
   package var intactCount: Int { instanceCount - (lostCount ?? 0) }
+  package var version: ImageSetVersion { latestVersion ?? ImageSetVersion(number: 1, status: .created) }
+  /// All its instances were rejected or removed, but it keeps their files.
+  package var isWithdrawn: Bool { instanceCount == 0 && hasFormerInstances == true }
+  package var isShown: Bool { instanceCount > 0 && !isUnfinished }
+  /// It waits for its first instance, or for the end of the copy that makes it.
+  var isUnfinished: Bool { version.status == .copying || (instanceCount == 0 && !isWithdrawn) }
+}
+
+package struct ImageSetVersion: Codable, Sendable {
+  /// What has made the version. The raw values are stored, and are those of HealthImaging.
+  package enum Status: String, Codable, Sendable {
+    case created = "CREATED"
+    case updated = "UPDATED"
+    case copying = "COPYING"
+    case copied = "COPIED"
+  }
+
+  package let number: Int
+  package internal(set) var status: Status
+  package internal(set) var isForced: Bool?
+
+  /// Names sort as their numbers do.
+  static func name(of number: Int) -> String { UInt64(clamping: number).digits(16) }
 }
 
 package struct SeriesPlace: Codable, Sendable {
@@ -81,22 +116,44 @@ package struct SeriesPlace: Codable, Sendable {
   package let uid: String
   /// Random, so a series that is deleted and sent again shares nothing with the old one.
   package let imageSet: String
+  /// A copy is no series of its study. Only its id finds it there.
+  var isCopy: Bool?
+  /// They hold for every instance. Only the place in a series' record has them, so its readers show that version.
+  package internal(set) var edits: AttributeEdits?
+
+  /// By image set: the finished copies.
+  static func copies(in datastore: String) -> Shelf<Self> { Shelf("copies/\(datastore)") }
 
   /// By image set. A deleted one stays until its garbage is gone.
   static func all(in datastore: String) -> Shelf<Self> { Shelf("sets/\(datastore)") }
 
+  package static func newID() -> String { (0..<16).map { _ in UInt8.random(in: 0...255) }.hexadecimal }
+
+  package var isPrimary: Bool { isCopy != true }
+  /// Of its row, and in DICOMweb's addresses.
+  package var name: String { isPrimary ? uid : imageSet }
+
+  /// For other shelves. They outlast a deletion, so they must have no attributes.
+  var pointer: Self { Self(study: study, uid: uid, imageSet: imageSet, isCopy: isCopy) }
+
   var instances: Shelf<InstanceRecord> { study.shelf("instance/\(imageSet)") }
+  /// The rows that were replaced, removed or rejected. Their names begin with those of the instances.
+  var formerInstances: Shelf<InstanceRecord> { study.shelf("former/\(imageSet)") }
+  /// The series' row as it was at the end of each earlier version.
+  var versions: Shelf<SeriesRecord> { study.shelf("version/\(imageSet)") }
   var filePrefix: String { "instances/\(study.datastore)/\(imageSet)/" }
   /// No lifecycle rule of ours moves these.
   var detailsPrefix: String { "metadata/\(study.datastore)/\(imageSet)/" }
 
-  func fileKey(_ instance: InstanceRecord) -> String { "\(filePrefix)\(instance.digest).dcm" }
-  func detailsKey(_ instance: InstanceRecord) -> String { "\(detailsPrefix)\(instance.digest).zst" }
+  func formerRows(of name: String) -> Shelf<InstanceRecord> { study.shelf("former/\(imageSet)/\(name)") }
+
+  func fileKey(_ instance: InstanceRecord) -> String { "\(filePrefix)\(instance.fileName).dcm" }
+  func detailsKey(_ instance: InstanceRecord) -> String { "\(detailsPrefix)\(instance.fileName).zst" }
 }
 
 /// Its row has the packed ``InstanceDetails``, unless they are too large for an item.
 package struct InstanceRecord: Codable, Sendable {
-  package let uid: String
+  package internal(set) var uid: String
   /// The SHA-256 of the stored file.
   let digest: String
   let fileBytes: Int
@@ -110,6 +167,19 @@ package struct InstanceRecord: Codable, Sendable {
   var isLost: Bool?
   /// Records of earlier releases lack it.
   var receivedAtMs: Int? = EpochTime.nowMs
+  /// That of its series when the file was written. So the removal of a deleted file spares the same file, sent again.
+  var epoch: Int?
+  /// Those of its series win over these.
+  var edits: AttributeEdits?
+  /// The first version that has this row. Nil stands for 1.
+  var firstVersion: Int?
+  /// Of a former row: the last version that has it. It is 0 if the instance was rejected before it came.
+  var lastVersion: Int?
+
+  var name: String { Self.name(of: uid) }
+  var fileName: String { digest + (epoch.map { "-\($0)" } ?? "") }
+
+  func belongs(to version: Int) -> Bool { version >= (firstVersion ?? 1) && version <= (lastVersion ?? .max) }
 
   /// 24 hexadecimal digits. The id of an image frame has room for these and a number, but not for a UID.
   static func name(of uid: String) -> String { Array(SHA256.hash(Array(uid.utf8)).prefix(12)).hexadecimal }
@@ -139,4 +209,8 @@ extension Shelf.Row where Value == StudyRecord {
 
 extension Shelf.Row where Value == SeriesRecord {
   package func attributes() throws -> DICOMSet { try DICOMSet(parsing: attachment) }
+
+  func uneditedAttributes() throws -> DICOMSet {
+    try DICOMSet(parsing: value.uneditedSummary.map { Array($0.utf8) } ?? attachment)
+  }
 }

@@ -23,6 +23,11 @@ package struct InstanceDetails: Sendable {
 
   package func layout() throws -> InstanceLayout { try JSONCoding.decode(InstanceLayout.self, from: layoutJSON) }
   package func attributes() throws -> DICOMSet { try DICOMSet(parsing: metadata) }
+
+  /// Whether the other has the same attributes, and more after them.
+  func isBeginning(of other: InstanceDetails) -> Bool {
+    other.metadata.starts(with: metadata.dropLast() + [UInt8(ascii: ",")])
+  }
 }
 
 /// The stored form: both texts with a line break between them, packed by Zstandard.

@@ -19,7 +19,8 @@ final class RecentSeries: Sendable {
   func latest(_ read: SeriesRow) -> SeriesRow {
     let place = read.value.place
     guard let own = row(place.uid, of: place.study), own.value.place.imageSet == place.imageSet else { return read }
-    return own.value.instanceCount > read.value.instanceCount ? own : read
+    let progress = { (row: SeriesRow) in (row.value.version.number, row.value.epoch ?? 0, row.value.instanceCount) }
+    return progress(own) > progress(read) ? own : read
   }
 
   func remember(_ row: SeriesRow) {

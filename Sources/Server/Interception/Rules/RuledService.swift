@@ -22,6 +22,7 @@ struct RuledService {
       GetDICOMInstanceFrames GetDICOMInstanceMetadata GetDICOMSeriesMetadata GetDatastore GetImageFrame GetImageSet
       GetImageSetMetadata ListDICOMImportJobs ListDatastores SearchDICOMInstances SearchDICOMSeries SearchDICOMStudies
       SearchImageSets StartDICOMImportJob StoreDICOM StoreDICOMStudy ListTagsForResource TagResource UntagResource
+      CopyImageSet ListImageSetVersions UpdateImageSetMetadata
       """)
 
   /// HealthLake names its errors as HealthImaging does.

@@ -16,7 +16,7 @@ struct ImageSetMetadata {
   private var place: SeriesPlace { series.value.place }
 
   func send(_ write: WebAnswer.Write) async throws {
-    var instances = images.index.instances(of: place)
+    var instances = VersionCursor(series.value, in: images.index)
     guard let first = try await instances.next() else { throw WebError.noSuch("image set") }
     let identity = try await images.identity(of: series)
     let sent = try await series.attributes().completed(by: images.details(of: first, in: place).attributes())
@@ -28,18 +28,17 @@ struct ImageSetMetadata {
       packer.add(try await [UInt8(ascii: ",")] + member(for: instance, as: identity, &translator))
       if let piece = packer.takePiece() { try await write(piece) }
     }
-    // A deletion removes the instances one by one. A part of them must not pass for the whole.
-    guard try await images.index.series(at: place) != nil else { throw WebError.noSuch("image set") }
     try await write(packer.finish(with: Array("}}}}}".utf8)))
   }
 
   /// Ids and UIDs need no escapes.
   private func opening(_ levels: MetadataLevels, form: KeywordForm) -> [UInt8] {
     var form = form
+    let uid = levels.series.text(.seriesInstanceUID) ?? place.uid
     let text = """
       {"SchemaVersion":"1.1","DatastoreID":"\(place.study.datastore)","ImageSetID":"\(place.imageSet)",\
       "Patient":{"DICOM":\(form.object(levels.patient).compact)},"Study":{"DICOM":\(form.object(levels.study).compact),\
-      "Series":{"\(place.uid)":{"DICOM":\(form.object(levels.series).compact),"Instances":{
+      "Series":{"\(uid)":{"DICOM":\(form.object(levels.series).compact),"Instances":{
       """
     return Array(text.utf8)
   }

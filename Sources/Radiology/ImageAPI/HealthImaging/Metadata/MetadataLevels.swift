@@ -3,6 +3,8 @@ internal import ImageStore
 
 /// The attributes that stand above the instances: those of the index, and more from the same modules (PS3.3, C.7).
 struct MetadataLevels {
+  enum Level { case patient, study, series, instance }
+
   private static let ofPatient = """
     TypeOfPatientID PatientBirthTime OtherPatientIDs OtherPatientIDsSequence OtherPatientNames EthnicGroup \
     PatientComments ReferencedPatientSequence PatientIdentityRemoved DeidentificationMethod \
@@ -31,6 +33,14 @@ struct MetadataLevels {
     patient = level(DICOMTag.ofPatient, Self.ofPatient)
     study = level(DICOMTag.ofStudy, Self.ofStudy)
     series = level(DICOMTag.ofSeries, Self.ofSeries)
+  }
+
+  static func level(of tag: DICOMTag, _ dictionary: DICOMDictionary) -> Level {
+    var set = DICOMSet()
+    set.set(tag, "UN", [])
+    let levels = MetadataLevels(set, dictionary)
+    let sets: [(Level, DICOMSet)] = [(.patient, levels.patient), (.study, levels.study), (.series, levels.series)]
+    return sets.first { !$1.elements.isEmpty }?.0 ?? .instance
   }
 
   var all: DICOMSet { patient.completed(by: study).completed(by: series) }

@@ -28,9 +28,9 @@ struct FoundImageSet: Sendable {
       "DICOMNumberOfStudyRelatedInstances": .integer(instancesOfStudy),
     ])
     return .members([
-      "imageSetId": .text(series.value.place.imageSet), "version": .integer(ImageSetCalls.version),
+      "imageSetId": .text(series.value.place.imageSet), "version": .integer(series.value.version.number),
       "createdAt": .timestamp(ms: series.value.createdAtMs), "updatedAt": .timestamp(ms: series.value.updatedAtMs),
-      "isPrimary": .bool(true), "DICOMTags": tags,
+      "isPrimary": .bool(series.value.place.isPrimary), "DICOMTags": tags,
     ])
   }
 

@@ -26,8 +26,8 @@ enum ImageSetField: String, CaseIterable {
     case .studyID: study.text(.studyID) ?? ""
     case .study: study.text(.studyInstanceUID) ?? ""
     case .studyTime: Self.moment(study.text(.studyDate) ?? "", study.text(.studyTime) ?? "")
-    case .isPrimary: "true"
-    case .series: series?.place.uid
+    case .isPrimary: "\(series?.place.isPrimary ?? true)"
+    case .series: series.map { DICOMSet().edited(by: $0.place.edits).text(.seriesInstanceUID) ?? $0.place.uid }
     case .createdAt: series?.createdAtMs.sortableDigits
     case .updatedAt: series?.updatedAtMs.sortableDigits
     }

@@ -18,6 +18,9 @@ struct ImageSetSearch: Sendable {
 
   func page(for call: any WebCall) async throws -> Page {
     var page = try Page(call, question: datastore + criteria.question, isDescending: criteria.isDescending)
+    let isPrimary = criteria.range(of: .isPrimary)?.lowerBound
+    if isPrimary != "true" { try await offerCopies(to: &page) }
+    if isPrimary == "false" { return page }
     if let uid = criteria.range(of: .study)?.lowerBound {
       if let study = try await index.study(at: StudyPlace(datastore: datastore, uid: uid)) {
         offer(try await matches(in: study), to: &page)
@@ -27,6 +30,17 @@ struct ImageSetSearch: Sendable {
         &page, from: index.studies(in: datastore, with: key, names: names, isDescending: criteria.isDescending))
     }
     return page
+  }
+
+  /// An update may give a copy any patient and study, so no list of studies finds it.
+  private func offerCopies(to page: inout Page) async throws {
+    for try await entry in index.copies(in: datastore) {
+      guard let copy = try await index.series(at: entry.value), copy.value.isShown else { continue }
+      let attributes = try await images.presentAttributes(of: copy)
+      guard criteria.matches(study: attributes, series: copy.value) else { continue }
+      let count = copy.value.instanceCount
+      offer([FoundImageSet(study: attributes, series: copy, seriesOfStudy: 1, instancesOfStudy: count)], to: &page)
+    }
   }
 
   private func fill(_ page: inout Page, from studies: ShelfCursor<StudyRecord>) async throws {

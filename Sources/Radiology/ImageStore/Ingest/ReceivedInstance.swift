@@ -26,7 +26,7 @@ package struct ReceivedInstance: Sendable {
   let record: InstanceRecord
   let file: StoredDICOM
   let packedDetails: [UInt8]
-  private let metadata: [UInt8]
+  private let details: InstanceDetails
 
   package var uid: String { record.uid }
 
@@ -39,8 +39,9 @@ package struct ReceivedInstance: Sendable {
     return (0xB007, "the image has no pixel data; the file may be cut")
   }
 
-  init(_ details: InstanceDetails, file: [UInt8]) throws {
-    guard let attributes = try? details.attributes(), let layout = try? details.layout() else {
+  /// - Parameter edits: those of a copied instance.
+  init(_ details: InstanceDetails, file: [UInt8], edits: AttributeEdits? = nil) throws {
+    guard let attributes = try? details.attributes().edited(by: edits), let layout = try? details.layout() else {
       throw ImageRefusal(.damaged, "the attributes are nested too deeply, or have no JSON form")
     }
     func uid(_ tag: DICOMTag, _ keyword: String) throws -> String {
@@ -52,16 +53,32 @@ package struct ReceivedInstance: Sendable {
     classUID = try uid(.sopClassUID, "SOPClassUID")
     studyUID = try uid(.studyInstanceUID, "StudyInstanceUID")
     seriesUID = try uid(.seriesInstanceUID, "SeriesInstanceUID")
-    (metadata, packedDetails) = (details.metadata, try details.packed())
+    self.details = details
+    packedDetails = try details.packed()
     record = InstanceRecord(
       uid: try uid(.sopInstanceUID, "SOPInstanceUID"), digest: SHA256.hash(file).hexadecimal, fileBytes: file.count,
       detailsBytes: details.size, packedBytes: packedDetails.count, detailsChecksum: CRC32C.checksum(packedDetails),
-      syntax: layout.syntax, frameCount: layout.frames.count)
+      syntax: layout.syntax, frameCount: layout.frames.count, edits: edits)
+  }
+
+  /// Nil unless it is a rejection note. The note is among them, because it is hidden too.
+  func rejectedUIDs() throws -> Set<String>? {
+    guard let note = RejectionNote(attributes) else { return nil }
+    guard !note.reachesOtherStudies else {
+      throw ImageRefusal(.conflict, "the rejection note names another study; send a note for each study")
+    }
+    guard !note.instances.isEmpty else { throw ImageRefusal(.damaged, "the rejection note names no instance") }
+    return note.instances.union([uid])
   }
 
   /// Whether the stored instance is this one, cut between two attributes.
-  func completes(_ stored: InstanceDetails) -> Bool {
-    metadata.starts(with: stored.metadata.dropLast() + [UInt8(ascii: ",")])
+  func completes(_ stored: InstanceDetails) -> Bool { stored.isBeginning(of: details) }
+
+  func isCut(from stored: InstanceDetails) -> Bool { details.isBeginning(of: stored) }
+
+  /// Compares sizes and checksums. The same pixels in another transfer syntax have other ones.
+  func hasSameFrames(as stored: InstanceDetails) throws -> Bool {
+    try details.layout().frames.elementsEqual(stored.layout().frames) { $0.dropFirst() == $1.dropFirst() }
   }
 
   func summary(_ tags: [DICOMTag]) throws -> [UInt8] { try Self.summary(attributes.only(tags)) }
@@ -72,7 +89,20 @@ package struct ReceivedInstance: Sendable {
     return tags.isEmpty ? nil : try Self.summary(attributes.only(tags).completed(by: known))
   }
 
-  private static func summary(_ set: DICOMSet) throws -> [UInt8] {
+  /// The summary of its series with what this instance fills in or corrects. Nil if there is nothing.
+  ///
+  /// - Parameter former: the instance that this one replaces.
+  func amending(_ summary: DICOMSet, correcting former: DICOMSet?) -> DICOMSet? {
+    let own = summary.patientDifference(from: attributes) == nil ? DICOMTag.ofPatient : []
+    let blanks = own.filter { summary.text($0) == nil && attributes.text($0) != nil }
+    let filled = AttributeEdits(from: summary, to: attributes, in: blanks)
+    let corrected = former.map {
+      AttributeEdits(from: $0, to: attributes, in: own + DICOMTag.ofStudy + DICOMTag.ofSeries)
+    }
+    return AttributeEdits.joining(filled, corrected).map(summary.edited)
+  }
+
+  static func summary(_ set: DICOMSet) throws -> [UInt8] {
     let bytes = set.json.serialized
     guard bytes.count <= Self.summaryBytesMax else {
       throw ImageRefusal(.tooLarge, "patient, study and series take more than \(Self.summaryBytesMax >> 10) KiB")
@@ -95,9 +125,10 @@ package struct ReceivedInstance: Sendable {
     }
   }
 
-  func add(to series: inout SeriesRecord) {
-    series.instanceCount += 1
-    series.frameCount += record.frameCount
+  func hasPatient(ofSeries known: DICOMSet) -> Bool { (try? requireSamePatient(asSeries: known)) != nil }
+
+  /// Notes where the series has reports and statements about contrast.
+  func noteFacts(in series: inout SeriesRecord) {
     if classUID.hasPrefix(Self.reportClasses) || attributes.elements[Self.contentSequence] != nil {
       series.hasStructuredReports = true
     }
