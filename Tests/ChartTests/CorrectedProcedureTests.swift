@@ -42,6 +42,13 @@ import Testing
     #expect(department.notices("1") == ["Procedure corrected"])
   }
 
+  @Test func aChargeAfterACreditIsBilledAgain() async throws {
+    try await department.report("1", for: ada, "Tear.")
+    try await department.post("7", "CD", "120.50", code: "KNEEL", to: "1", of: ada)
+    try await department.post("8", "CG", "120.50", code: "KNEEL", to: "1", of: ada)
+    #expect(department.bill(of: ada) == ["KNEEL -120.5", "KNEEL 120.5", "KNEEL 120.5"])
+  }
+
   @Test(arguments: ["KNEER^Knee right", "KNEEL^MR KNEE RT"])
   func aFirstReportOnAnotherProcedureIsFlaggedUntilTheOrderChanges(procedure: String) async throws {
     let warnings = try await department.report("1", for: ada, "Tear.", on: procedure)

@@ -97,9 +97,10 @@ extension ChartChange {
     let isExamination =
       [7, 25].contains { charge.segment[$0][1].text == order.procedureCode }
       || order.charge.flatMap(ChargeSegment.amount) == charge.amount
-    // The place of a credited charge stays free for its renewal.
-    let isFree = !further.exists && order.creditedCharges.isEmpty
-    let isMain = main.posting.map { $0 == posting } ?? (isExamination && !charge.isCredit && isFree)
+    var isMain = main.posting == posting
+    if main.posting == nil, isExamination, !charge.isCredit, !further.exists {
+      isMain = try await bill.canReplace(main, by: charge.procedure[1].text)
+    }
     let entry = try await bill.entry(isMain ? bill.mainID : "t-\(posting)")
     defer { entry.posting = posting }
     // It may be a repeat, or be billed anew.

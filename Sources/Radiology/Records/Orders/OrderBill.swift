@@ -41,6 +41,17 @@ struct OrderBill {
     return open.filter { $0.chargeAmount?.isZero == false }
   }
 
+  /// Whether a posted charge with this code may stand for the entry from OBR-23. One that corrects that entry is another.
+  func canReplace(_ main: Charge, by code: String?) async throws -> Bool {
+    // The id stays free for the renewal.
+    guard main.exists else { return order.creditedCharges.isEmpty }
+    if order.procedureCorrectedAt != nil, main.procedureCode != order.procedureCode, code != main.procedureCode {
+      return false
+    }
+    guard main.chargeAmount?.isZero == false else { return true }
+    return try await openEntries().contains(main)
+  }
+
   /// Brings the sum to zero. The order remembers the charges, for ``billAgain()``.
   func creditAll() async throws {
     let open = try await openEntries()
