@@ -7,7 +7,7 @@ import time
 import pytest
 from clusters import attempt, gantry, running_cluster
 from fhir_service import postgres_of
-from imaging_service import series, stow
+from imaging_service import rejection, series, stow
 from postgres import psql
 from signed_cluster import read_key
 from test_fhir_cluster import GuardedServer, large_patient
@@ -225,6 +225,18 @@ def test_a_rule_explains_only_the_files_that_it_is_due_for(tmp_path):
 
 
 @long
+@pytest.mark.long
+def test_a_rejected_instance_is_no_loss(site):
+    chart = Chart(site)
+    kept, wrong = series(2, **study(chart.mrn))
+    site.scan([kept, wrong])
+    eventually(lambda: site.studies(chart), [("available", 2)])
+    site.scan([rejection(wrong)])
+    site.check()
+    eventually(lambda: site.studies(chart), [("available", 1)])
+    site.check()
+
+
 def test_a_series_from_before_its_first_instance_is_no_deletion(site):
     chart = Chart(site)
     (instance,) = series(**study(chart.mrn))

@@ -18,7 +18,7 @@ from conftest import running
 from dose_reports import event
 from dose_reports import report as dose_report
 from hl7_department import Department, message, order, pid, segment
-from imaging_service import DEFAULT_DATASTORE, imaging, series, serving, stow, uids
+from imaging_service import DEFAULT_DATASTORE, imaging, rejection, series, serving, stow, uids
 from pydicom.uid import generate_uid
 from test_board import LOGINS, ask
 from test_hl7 import history, report, values
@@ -402,6 +402,47 @@ def test_a_doubtful_series_waits_by_itself_and_a_person_accepts_it(site):
     eventually(counts, [1, 1, 1, 0])
     web.delete_study(uid)
     eventually(lambda: site.about(own), {})
+
+
+def test_rejections_and_deletions_reach_the_chart_as_no_loss(site):
+    mrn = site.ordered()
+    first, second, third = series(3, **(own := study(mrn)))
+    site.store([first, second, third])
+
+    def shown():
+        return [(each["instanceCount"], each.get("lostSeries")) for each in site.about(own)["IMAGES"]]
+
+    eventually(shown, [(3, None)])
+    site.store([rejection(first), first])
+    site.service.web.delete_instance(own["StudyInstanceUID"], second.SeriesInstanceUID, second.SOPInstanceUID)
+    eventually(shown, [(1, None)])
+    site.store([rejection(third)])
+    eventually(lambda: site.about(own), {})
+
+
+def test_a_series_goes_on_under_the_survivor_and_an_update_is_matched_again(site):
+    old, survivor, other = site.ordered(), number(), site.ordered()
+    first, second, third = series(3, **(own := study(old)))
+    site.store([first])
+    site.accept(merge(old, survivor))
+    eventually(lambda: site.found(PatientID=survivor), [own["StudyInstanceUID"]])
+    second.PatientID, third.PatientID = survivor, other
+    assert [stow(site.service.url, [each]).status_code for each in (second, third)] == [200, 409]
+
+    def update(version, **patient):
+        change = {"Patient": {"DICOM": patient}, "Study": {"DICOM": {"AccessionNumber": f"A{patient['PatientID']}"}}}
+        site.service.aws.update_image_set_metadata(
+            datastoreId=DEFAULT_DATASTORE,
+            imageSetId=site.image_sets(own)[0],
+            latestVersionId=version,
+            updateImageSetMetadataUpdates={"DICOMUpdates": {"updatableAttributes": json.dumps(change)}},
+        )
+
+    update("1", PatientID=old, PatientSex="M")
+    assert site.file(first).PatientID == survivor
+    update("2", PatientID=other)
+    site.expect(own, other)
+    eventually(lambda: site.patients(second), {(other, "EXAMPLE^ADA", "19700102", "F")})
 
 
 def test_a_doubtful_assignment_needs_force_and_ends_with_a_quick_correction(site):
