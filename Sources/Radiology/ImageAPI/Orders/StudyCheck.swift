@@ -69,6 +69,11 @@ package struct StudyCheck {
         for part in try await images.index.series(of: place) { study.lostFiles += try await series.run(part.value) }
         studies[place.uid] = study
       }
+      for try await entry in images.index.copies(in: datastore.name) {
+        guard let copy = try await images.index.series(at: entry.value) else { continue }
+        let lost = try await series.run(copy.value)
+        if lost > 0 { check.add(.missing, entry.name, "delete this copy of an image set (lost instances: \(lost))") }
+      }
     }
     return studies
   }

@@ -106,17 +106,19 @@ struct SeriesKeeper {
     _ = try await catalogue.commit(changes)
   }
 
+  /// It asks the series, because the study's row may show a patient whose images are all rejected or deleted.
+  func requirePatient(of study: StudyPlace, in instance: ReceivedInstance) async throws {
+    guard !hasChart else { return }
+    for series in try await index.imageSets(of: study) where series.value.place.isPrimary && !series.value.isWithdrawn {
+      try instance.requireSamePatient(asStudy: series.attributes())
+    }
+  }
+
   private func joining(_ place: StudyPlace, with instance: ReceivedInstance) async throws -> [CatalogueChange] {
     if let study = try await index.study(at: place) {
       let known = try study.attributes()
       let isSamePatient = known.patientDifference(from: instance.attributes) == nil
-      if !hasChart, !isSamePatient {
-        // The study may show a patient whose images are all rejected or deleted.
-        for series in try await index.imageSets(of: place)
-        where series.value.place.isPrimary && !series.value.isWithdrawn {
-          try instance.requireSamePatient(asStudy: series.attributes())
-        }
-      }
+      if !isSamePatient { try await requirePatient(of: place, in: instance) }
       let summary = try (isSamePatient ? instance.filling(known) : nil) ?? study.attachment
       return [place.study.row(place.uid, study.value, attachment: summary).replacing(study)]
     }

@@ -32,7 +32,7 @@ struct InstanceWriter {
 
   /// Most instances are the next slice of a series that is just arriving. This reads nothing, and gives nil for the others.
   mutating func append(to series: SeriesRow) async throws -> Receipt? {
-    guard try fits(series) else { return nil }
+    guard !series.value.isWithdrawn, try fits(series) else { return nil }
     do { return try await add(to: series) } catch let refusal as ImageRefusal where refusal.kind == .conflict {
       return nil
     }
@@ -44,7 +44,9 @@ struct InstanceWriter {
       return try await hide(in: series)
     }
     do {
-      if try !fits(series), try await !hasChartsPatient(series) {
+      if series.value.isWithdrawn, place.isPrimary {
+        try await images.keeper.requirePatient(of: place.study, in: instance)
+      } else if try !fits(series), try await !hasChartsPatient(series) {
         try instance.requireSamePatient(asSeries: series.attributes())
       }
       guard let known = try await index.instance(instance.uid, of: place) else { return try await add(to: series) }
@@ -87,7 +89,6 @@ struct InstanceWriter {
     }
     let hasNewEdits = instance.record.edits != nil && instance.record.edits != known.value.edits
     if isSameFile, !hasNewEdits {
-      if written?.record.fileName != known.value.fileName { try await discardUnlistedFile() }
       // A repeat succeeds only if the store has its content. Writing it again mends a file that was lost.
       try await write(known.value, to: place)
       return Receipt(series, isRepeat: true)
@@ -130,7 +131,6 @@ struct InstanceWriter {
     let place = series.value.place
     let former = try await formerRecords(in: place).first { $0.digest == instance.record.digest }
     if let former {
-      if written?.record.fileName != former.fileName { try await discardUnlistedFile() }
       try await write(former, to: place)
       return Receipt(series, isRepeat: true)
     }
@@ -188,6 +188,7 @@ struct InstanceWriter {
   private mutating func write(_ record: InstanceRecord, to place: SeriesPlace) async throws {
     let key = place.fileKey(record)
     if let written, written.place.fileKey(written.record) == key { return }
+    try await discardUnlistedFile()
     try await images.put(instance.file.bytes, at: key, type: "application/dicom", sha256: record.digest)
     if hasLargeDetails {
       try await images.put(instance.packedDetails, at: place.detailsKey(record), type: "application/zstd")
