@@ -54,7 +54,8 @@ final class ChartChange {
     }
     let implied: String? = known.count == 1 ? known[0] : message["EVN"][1].text
     guard let event: String = header[9][2].text ?? implied, known.contains(event) else {
-      throw header[9].fault(.unsupportedEvent, "this event of \(type) is not supported; see the setting skip")
+      let advice = header[9][2].text == "A29" ? "use gantry patient erase" : "see the setting skip"
+      throw header[9].fault(.unsupportedEvent, "this event of \(type) is not supported; \(advice)")
     }
     guard versions.contains(header[12][1].text ?? "") else {
       throw header[12].fault(.unsupportedVersion, "the version is not one of 2.2 to 2.8.2")

@@ -70,12 +70,15 @@ package struct DocumentFile: Sendable {
     line.hasPrefix(mark(String(line.dropFirst("[Document ".count)))) || line.hasPrefix(Observation.absentDocument.text)
   }
 
+  static func objectKey(for item: RecordKey, kind: String, format: DocumentFormat?) -> String {
+    "\(kind.lowercased())s/\(RecordKey.digest([item.partition, item.sort])).\(format?.rawValue ?? "bin")"
+  }
+
   /// Makes an item point to these bytes. Returns the object's key, which stays the same through merges.
   ///
   /// - Parameter kind: as it is stored, since a form inherits even a kind that Gantry does not know.
   func describe(in document: ChartDocument, kind: String, bucket: DocumentBucket) -> String {
-    let name = RecordKey.digest([document.key.partition, document.key.sort])
-    let key = document.objectKey ?? "\(kind.lowercased())s/\(name).\(format?.rawValue ?? "bin")"
+    let key = document.objectKey ?? Self.objectKey(for: document.key, kind: kind, format: format)
     document.documentId = document.id
     document.item.attributes[ChartDocument.name(\.documentKind)] = kind.value
     document.bucket = bucket.name

@@ -29,7 +29,7 @@ package struct ReportFiler: Sendable {
   package func file(chart partition: String, asksBucket: Bool) async throws -> Bool {
     guard let patientID = RecordKey.patient(ofPartition: partition) else { return true }
     let patient = Patient(try await table.get(Patient.key(patientID)))
-    if patient.mergedInto != nil { return true }
+    if patient.mergedInto != nil || patient.isBeingErased { return true }
     guard patient.absorbing.isEmpty else { return false }
     var chart: [RecordItem] = []
     try await table.forEach(in: partition) { chart.append($0) }
@@ -78,7 +78,10 @@ package struct ReportFiler: Sendable {
   private func write(_ sheet: ReportSheet, to pdf: ChartDocument) async throws {
     if pdf.sheetDigest != sheet.digest {
       let file = DocumentFile(try print(sheet))
-      try await bucket.put(file, at: file.describe(in: pdf, kind: DocumentKind.report.rawValue, bucket: bucket))
+      let key = file.describe(in: pdf, kind: DocumentKind.report.rawValue, bucket: bucket)
+      try await bucket.put(file, at: key)
+      // An erasure may have passed this key meanwhile. Filing has no right to delete.
+      if try await table.hasErased(sheet.patient) { return try await bucket.put(DocumentFile([]), at: key) }
       pdf.entityType = ChartKind.document.rawValue
       pdf.patientId = pdf.patientID
       pdf.sheetDigest = sheet.digest

@@ -4,11 +4,11 @@ internal import HL7
 extension ChartChange {
   var patientIndex: PatientIndex { PatientIndex(set: set) }
 
-  /// The id follows from the number, unless another patient has that id.
+  /// The id follows from the number, unless another patient has or had that id.
   func newPatientID(for identifier: PatientIdentifier) async throws -> String {
     let usual = "p-\(identifier.digest)"
-    return try await set.patient(usual).exists
-      ? "p-\(RecordKey.digest([usual, identifier.universalID ?? "", envelope.id]))" : usual
+    if try await !set.patient(usual).exists, try await !set.look(at: ErasedChart.key(usual)).exists { return usual }
+    return "p-\(RecordKey.digest([usual, identifier.universalID ?? "", envelope.id]))"
   }
 
   /// Makes the identifiers lead to the patient. One that another patient has too is a conflict.

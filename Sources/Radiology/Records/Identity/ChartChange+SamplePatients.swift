@@ -4,7 +4,7 @@ extension ChartChange {
   func samplePatient(mrn: String) async throws -> Patient? {
     guard let key = RecordKey(sample: mrn) else { return nil }
     let profile = Patient(try await set.item(key))
-    return profile.mrn == mrn ? profile : nil
+    return profile.mrn == mrn && !profile.isBeingErased ? profile : nil
   }
 
   /// The first message that names a sample patient gives the number its authority.

@@ -19,7 +19,7 @@ struct PatientIndex {
       for id in Self.patients(of: PatientPointer(try await set.item(key))) {
         let match = try await follow(id)
         let known = match.patient.knownIdentifiers
-        guard known.isEmpty || known.includes(identifier) else { continue }
+        guard !match.patient.isBeingErased, known.isEmpty || known.includes(identifier) else { continue }
         if !found.contains(where: { $0.patient == match.patient }) { found.append(match) }
       }
     }
