@@ -267,9 +267,10 @@ let package = Package(
         logging,
       ]),
 
+    target("Radiology/TimeZones", uses: ["Dates", "OS", "Settings"]),
     target("Radiology/DocumentKit", uses: ["Bytes", "Client", "Items", "OS", "ServiceKit", "Settings", "Tables"]),
-    target("Radiology/FHIRKit", uses: ["DocumentKit", "OS", "ServiceKit", "Settings"], with: unoptimised),
-    target("Radiology/HL7", uses: ["Bytes", "Dates"]),
+    target("Radiology/FHIRKit", uses: ["DocumentKit", "OS", "ServiceKit", "Settings", "TimeZones"], with: unoptimised),
+    target("Radiology/HL7", uses: ["Bytes", "Dates", "TimeZones"]),
     target(
       "Radiology/Records",
       uses: [
@@ -277,14 +278,17 @@ let package = Package(
       ]),
     target(
       "Radiology/ImageKit",
-      uses: ["Bytes", "Client", "Dates", "Digests", "DocumentKit", "Items", "OS", "ServiceKit", "Settings"]),
+      uses: [
+        "Bytes", "Client", "Dates", "Digests", "DocumentKit", "Items", "OS", "ServiceKit", "Settings", "TimeZones",
+      ]),
     target(
-      "Radiology/DepartmentKit", uses: ["Cache", "ImageKit", "OS", "ServiceKit", "Settings"], with: unoptimised),
+      "Radiology/DepartmentKit", uses: ["Cache", "ImageKit", "OS", "ServiceKit", "Settings", "TimeZones"],
+      with: unoptimised),
     target(
       "Radiology/Gateway",
       uses: [
         "Client", "DepartmentKit", "Digests", "Environment", "HL7", "ImageKit", "Items", "OS", "ObjectStores",
-        "Records", "ServiceKit", "Settings", "TLS", "Telemetry", logging, nioCore, nioPosix,
+        "Records", "ServiceKit", "Settings", "TLS", "Telemetry", "TimeZones", logging, nioCore, nioPosix,
       ]),
     .target(
       name: "CBoardPage", dependencies: ["CEmbeddedFiles"], path: "Sources/Radiology/CBoardPage", exclude: ["page"]),
@@ -293,7 +297,7 @@ let package = Package(
       uses: [
         "Bytes", "CBoardPage", "Cache", "Client", "DepartmentKit", "Digests", "EmbeddedFiles", "Environment",
         "HTTPServer", "Items", "OS", "ObjectStores", "PostgreSQL", "Records", "ServiceKit", "Settings", "Sink",
-        "Streams", "System", "TLS", "Tables", "Telemetry", logging,
+        "Streams", "System", "TLS", "Tables", "Telemetry", "TimeZones", logging,
       ]),
     target(
       "Radiology/DocumentStore",
@@ -313,7 +317,8 @@ let package = Package(
       "Radiology/ReportCodes", uses: ["Bytes", "CReportCodes", "Digests", "EmbeddedFiles", "ItemFiles", "Items"],
       exclude: ["README.md"]),
     target(
-      "Radiology/FHIRSearch", uses: ["Bytes", "Digests", "FHIRKit", "FHIRModel", "Items", "PostgreSQL", "Settings"],
+      "Radiology/FHIRSearch",
+      uses: ["Bytes", "Digests", "FHIRKit", "FHIRModel", "Items", "PostgreSQL", "Settings", "TimeZones"],
       exclude: ["README.md"]),
     target("Radiology/StoreSupport", uses: ["CZstd", "OS", logging]),
     target(
@@ -338,7 +343,7 @@ let package = Package(
       "Operating/Topology",
       uses: [
         "Bytes", "CCertificates", "Client", "Dates", "DocumentKit", "EmbeddedFiles", "Items", "KeyRings", "Losses",
-        "OS", "SampleData", "ServiceKit", "ServiceList", "Settings", "System", "TLS", nioCore,
+        "OS", "SampleData", "ServiceKit", "ServiceList", "Settings", "System", "TLS", "TimeZones", nioCore,
       ], with: unoptimised),
     target(
       "Operating/Supervisor",
@@ -420,7 +425,7 @@ let package = Package(
         "HTTPServer", "FHIRKit", "History", "ImageKit", "Items", "KeyRings", "Lifecycle", "Load", "Losses", "Node",
         "OS", "ObjectStores", "Policies", "PostgreSQL", "Recording", "Records", "ReportKit", "Restoring", "Runtime",
         "ServiceKit", "Serving", "Settings", "Simulation", "Sink", "Streams", "Supervisor", "System", "TLS",
-        "Telemetry", "Topology", "Triggers", argumentParser, logging, nioCore, nioPosix,
+        "Telemetry", "TimeZones", "Topology", "Triggers", argumentParser, logging, nioCore, nioPosix,
       ] + indirect,
       path: "Sources/gantry",
       swiftSettings: settings + unoptimised,
@@ -488,9 +493,11 @@ let package = Package(
     tests(
       "ExploringTests",
       uses: ["CallAnalysis", "Client", "Environment", "Exploring", "Items", "Load", "OS", "ReportKit"]),
-    tests("HL7Tests", uses: ["Gateway", "HL7", "Records", "ServiceKit"]),
+    tests("HL7Tests", uses: ["Gateway", "HL7", "Records", "ServiceKit", "TimeZones"]),
     tests("ChartTests", uses: ["Client", "Environment", "HL7", "ImageKit", "Items", "Records"]),
-    tests("FHIRTests", uses: ["FHIRModel", "FHIRSearch", "Items", "ReportCodes", "Settings"], resources: ["cases"]),
+    tests(
+      "FHIRTests", uses: ["FHIRModel", "FHIRSearch", "Items", "ReportCodes", "Settings", "TimeZones"],
+      resources: ["cases"]),
     tests("SampleDataTests", uses: ["Bytes", "Dates", "Items", "SampleData", "Settings"]),
     tests(
       "SupervisorTests",
@@ -568,7 +575,8 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
     target(
       "Radiology/Filing",
       uses: [
-        "CHaru", "Client", "DocumentKit", "Gateway", "Items", "OS", "Records", "ServiceKit", "Streams", "Telemetry",
+        "CHaru", "Client", "Dates", "DocumentKit", "Gateway", "Items", "OS", "Records", "ServiceKit", "Streams",
+        "Telemetry", "TimeZones",
         logging,
       ]),
     library("CXML", pkgConfig: "libxml-2.0", apt: "libxml2-dev"),
@@ -597,6 +605,7 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
         "Bytes", "Client", "Dates", "Delegation", "Digests", "DocumentKit", "Environment", "ImageKit",
         "DatastoreKit", "ImageStore", "StoreSupport",
         "ItemFiles", "Items", "OS", "ObjectStores", "Records", "ServiceKit", "Settings", "Streams", "TLS", "Telemetry",
+        "TimeZones",
         "WebService", logging, nioCore, nioPosix,
       ]),
     target(
@@ -613,7 +622,7 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
         "Bytes", "Client", "DatastoreKit", "Dates", "Delegation", "DocumentKit", "DocumentStore", "Environment",
         "FHIRDepartment", "FHIRKit", "FHIRModel", "FHIRSearch", "FHIRStore", "ItemFiles", "Items", "OS", "ObjectStores",
         "PostgreSQL",
-        "ServiceKit", "StoreSupport", "Streams", "Telemetry", "WebService", logging, nioCore, nioPosix,
+        "ServiceKit", "StoreSupport", "Streams", "Telemetry", "TimeZones", "WebService", logging, nioCore, nioPosix,
       ]),
     .executableTarget(
       name: "gantry-radiology",

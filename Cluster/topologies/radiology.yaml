@@ -3,6 +3,9 @@
 # Keeps everything in archive.d in the cluster's folder. For real data, set 'archive' to another disk or to S3.
 backup: true
 
+# Decides on which day a moment falls, in all services.
+# timeZone: America/Los_Angeles
+
 regions:
   - name: us-east-1
     shards: 6

@@ -46,6 +46,19 @@ def span(time):
     return start.timestamp(), end.timestamp()
 
 
+def as_read(time, zone, by_day):
+    """The span at a site in a zone. A search by a date compares clocks, and one by a time compares instants."""
+    if isinstance(time, dict):
+        start, end = (as_read(time[side], zone, by_day) if side in time else None for side in ["start", "end"])
+        return start[0] if start else -FOR_EVER, end[1] if end else FOR_EVER
+    if len(time) <= 10:
+        ends = [datetime.datetime.fromtimestamp(second, datetime.UTC) for second in span(time)]
+        return span(time) if by_day else tuple(end.replace(tzinfo=zone).timestamp() for end in ends)
+    written = datetime.datetime.fromisoformat(time)
+    offset = written.utcoffset() or written.astimezone(zone).utcoffset()
+    return tuple(second + offset.total_seconds() * by_day for second in span(time))
+
+
 def at(*paths):
     """Gives a function that finds the values at these paths."""
 
@@ -130,6 +143,8 @@ class Resources(random.Random):
 class Values(random.Random):
     """Each method gives a value of a query, and the test for a value of a resource."""
 
+    zone = datetime.UTC
+
     def id(self, _):
         wanted = self.choice(PATIENTS)
         return wanted, wanted.__eq__
@@ -164,8 +179,8 @@ class Values(random.Random):
         prefix, text = self.choice(PREFIXES), self.choice(TIMES)
 
         def test(found):
-            (low, high), (start, end) = span(found), span(text)
-            inside = start <= low and high <= end
+            (low, high), (start, end) = (as_read(time, self.zone, len(text) <= 10) for time in [found, text])
+            inside = start <= low < end and start < high <= end
             results = {"ne": not inside, "gt": high > end, "lt": low < start, "ge": high > start, "le": low < end}
             return (results | {"sa": low >= end, "eb": high <= start}).get(prefix, inside)
 

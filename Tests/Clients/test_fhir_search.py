@@ -3,6 +3,7 @@
 import json
 import os
 import random
+import zoneinfo
 
 import fhirclient.client
 import fhirclient.models.encounter
@@ -10,7 +11,7 @@ import fhirpy
 import pytest
 
 import one_node
-from fhir_service import bundle, entry, key, serving
+from fhir_service import bundle, entry, fhir, key, serving
 from search_model import PATIENTS, Resources, Searches
 
 cluster = one_node.shared
@@ -80,6 +81,23 @@ def test_searches_equal_those_of_a_model(server):
         for _ in range(60):
             compare(server, searches, list(filter(None, stored.values())))
     delete(server, [name for name, resource in stored.items() if resource])
+
+
+def test_servers_in_different_zones_share_an_index(tmp_path, cluster, environment):
+    resources, searches = Resources(SEED), Searches(SEED)
+    stored = [resources.observation(f"o{number}") for number in range(150)]
+    with (
+        serving(tmp_path, cluster, environment, timeZone="America/Los_Angeles") as west,
+        fhir(tmp_path, cluster, environment, west.documents, timeZone="Pacific/Auckland") as east,
+    ):
+        store(west, stored)
+        for own, zone in [(west, "America/Los_Angeles"), (east, "Pacific/Auckland")] * 40:
+            searches.zone = zoneinfo.ZoneInfo(zone)
+            values = [searches.date(None) for _ in range(searches.randint(1, 2))]
+            times = {each["id"]: each.get("effectiveDateTime") or each.get("effectivePeriod") for each in stored}
+            expected = [id for id, time in times.items() if time and all(test(time) for _, test in values)]
+            query = [("date", text) for text, _ in values]
+            assert ids(own.get("Observation", params=[*query, ("_count", 400)])) == expected, (zone, query)
 
 
 def visit(name, start, **more):

@@ -24,7 +24,7 @@ public final class BoardServer: Sendable {
     let address: HostPort = try settings.address()
     let queries = ChartQueries(service: service, table: settings.table)
     let site: BoardSite = BoardSite(
-      model: BoardModel(), queries: queries, search: search,
+      model: BoardModel(), queries: queries, search: search, timeZone: settings.timeZone,
       documents: try settings.documents.map {
         try BoardDocuments(endpoint: $0, region: settings.region, queries: queries)
       },

@@ -2,6 +2,7 @@ internal import Cache
 internal import DepartmentKit
 package import ServiceKit
 public import Settings
+internal import TimeZones
 
 /// Everything a board is told at its start.
 public struct BoardSettings: Sendable {
@@ -25,6 +26,8 @@ public struct BoardSettings: Sendable {
   package var cacheSeconds = CacheLimits.entrySeconds
   package var documents: String?
   package var imaging: String?
+  /// Nil: each browser's own.
+  package var timeZone: String?
 
   public init(endpoint: String) { self.endpoint = endpoint }
 
@@ -43,6 +46,7 @@ public struct BoardSettings: Sendable {
       SettingKey("postgres", .text("a URL without its password"), default: "none", "The mirror, for the search."),
       SettingKey("documents", .text("http://host:port"), default: "none", "The S3 service that holds the documents."),
       SettingKey("imaging", .text("http://host:port"), default: "none", "The imaging service, for previews."),
+      SiteZone.key,
     ] + BoardService.cacheKeys
 
   public static var printConfig: String {
@@ -65,6 +69,7 @@ public struct BoardSettings: Sendable {
     insecureListen = try file.flag("insecureListen")
     (postgres, documents) = (try file.given("postgres"), try file.given("documents"))
     imaging = try file.given("imaging")
+    timeZone = try SiteZone.read(file)?.name
     (redis, redisPasswordFile) = (try file.given("redis"), try file.given("redisPasswordFile"))
     cacheSeconds = try file.integer("cacheSeconds")
   }

@@ -2,6 +2,7 @@ internal import Cache
 internal import OS
 package import ServiceKit
 package import Settings
+internal import TimeZones
 
 package struct BoardService: ServiceDescriptor {
   package static let role = "board"
@@ -36,10 +37,12 @@ package struct BoardService: ServiceDescriptor {
   private var redis: String?
   private let redisPasswordFile: String?
   private let cacheSeconds: Int
+  private let timeZone: String?
 
   package init(_ section: SettingsSection, in topology: TopologyFacts) throws(SettingsError) {
     table = try topology.table("table", of: section)
     bucket = try FilingService.bucket(in: topology)
+    timeZone = try topology.file.given(SiteZone.key.name)
     showsImages = topology.file.has("imaging")
     logins = try section.given("logins").map(section.locate).map(Files.resolvedParents)
     if logins == nil, topology.requiresAuthentication {
@@ -68,7 +71,7 @@ package struct BoardService: ServiceDescriptor {
     place.api + [
       .init("table", table), .init("listen", place.addresses["port"]), .init("certificate", place.certificate),
       .init("logins", logins), .init("documents", place.url(of: "documents")),
-      .init("imaging", place.url(of: "imaging")),
+      .init("imaging", place.url(of: "imaging")), .init(SiteZone.key.name, timeZone),
     ] + searchSettings(at: place)
   }
 

@@ -1,6 +1,7 @@
 internal import ImageKit
 package import ServiceKit
 package import Settings
+internal import TimeZones
 
 package struct DayService: ServiceDescriptor {
   package static let role = "day"
@@ -14,8 +15,10 @@ package struct DayService: ServiceDescriptor {
 
   private let sendsForms: Bool
   private let sendsStudies: Bool
+  private let timeZone: String?
 
   package init(_ section: SettingsSection, in topology: TopologyFacts) throws(SettingsError) {
+    timeZone = try topology.file.given(SiteZone.key.name)
     sendsForms = topology.file.has(FilingService.key)
     sendsStudies = topology.file.has(ImagingService.key)
     guard topology.file.has(GatewayService.key) else {
@@ -31,6 +34,7 @@ package struct DayService: ServiceDescriptor {
   package func settings(at place: ServicePlace) -> [ServiceSetting] {
     var settings: [ServiceSetting] = [
       .init("gateway", place.peers[GatewayService.role]), .init("authorities", place.authorities),
+      .init(SiteZone.key.name, timeZone),
     ]
     if sendsForms { settings.append(.init("consentForms", true)) }
     if sendsStudies {

@@ -1,6 +1,7 @@
 package import OS
 package import ServiceKit
 package import Settings
+internal import TimeZones
 
 package struct FilingService: ServiceDescriptor {
   package static let role = "filing"
@@ -37,10 +38,12 @@ package struct FilingService: ServiceDescriptor {
   private let table: String
   private let bucket: String
   private let font: String
+  private let timeZone: String?
 
   package init(_ section: SettingsSection, in topology: TopologyFacts) throws(SettingsError) {
     table = try topology.table("table", of: section)
     bucket = try Self.bucket(section)
+    timeZone = try topology.file.given(SiteZone.key.name)
     font = try section.text("font")
     guard font.hasPrefix("/") else { throw section.refusal(of: "font", "takes a path that begins with /") }
     guard topology.tablesWithStreams.contains(table) else { throw section.refusal(of: "table", "needs a stream") }
@@ -54,7 +57,7 @@ package struct FilingService: ServiceDescriptor {
   package func settings(at place: ServicePlace) -> [ServiceSetting] {
     place.api + [
       .init("table", table), .init("documents", place.url(of: "documents")), .init("bucket", bucket),
-      .init("font", font),
+      .init("font", font), .init(SiteZone.key.name, timeZone),
     ]
   }
 }

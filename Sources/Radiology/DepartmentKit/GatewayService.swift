@@ -1,5 +1,6 @@
 package import ServiceKit
 package import Settings
+internal import TimeZones
 
 package struct GatewayService: ServiceDescriptor {
   package static let role = "gateway"
@@ -17,9 +18,11 @@ package struct GatewayService: ServiceDescriptor {
 
   private let table: String
   private let bucket: String?
+  private let timeZone: String?
 
   package init(_ section: SettingsSection, in topology: TopologyFacts) throws(SettingsError) {
     table = try topology.table("table", of: section)
+    timeZone = try topology.file.given(SiteZone.key.name)
     bucket = try FilingService.bucket(in: topology)
   }
 
@@ -29,6 +32,7 @@ package struct GatewayService: ServiceDescriptor {
     place.api + [
       .init("table", table), .init("listen", place.addresses["port"]), .init("certificate", place.certificate),
       .init("documents", bucket == nil ? nil : place.url(of: "documents")), .init("bucket", bucket),
+      .init(SiteZone.key.name, timeZone),
     ]
   }
 }

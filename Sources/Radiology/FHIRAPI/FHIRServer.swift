@@ -5,6 +5,7 @@ package import FHIRKit
 internal import FHIRModel
 internal import FHIRStore
 package import Logging
+internal import OS
 internal import PostgreSQL
 package import ServiceKit
 internal import StoreSupport
@@ -58,10 +59,24 @@ package final class FHIRServer: Sendable {
       try await FHIRDatastores(self.stores).active().filter(\.findsCodes).map(\.id)
     }
     async let _ = lake.run(in: chores)
+    async let _ = upgradeIndexes()
 
     try await web.run { [self] in
       isListening.store(true, ordering: .relaxed)
       announce($0)
+    }
+  }
+
+  /// Only once, so that a server of an earlier release can run beside this one.
+  private func upgradeIndexes() async throws {
+    while true {
+      do {
+        for datastore in try await FHIRDatastores(stores).active() { try await stores[datastore.id].upgradeIndex() }
+        return
+      } catch {
+        logger.warning("cannot look for indexes of an earlier release", metadata: ["reason": "\(error)"])
+      }
+      try await TaskTimer.sleep(for: .seconds(10))
     }
   }
 

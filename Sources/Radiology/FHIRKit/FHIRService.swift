@@ -2,6 +2,7 @@ internal import DocumentKit
 package import OS
 package import ServiceKit
 package import Settings
+internal import TimeZones
 
 package struct FHIRService: ServiceDescriptor {
   /// Its name in signatures and policies.
@@ -32,12 +33,14 @@ package struct FHIRService: ServiceDescriptor {
   private let storage: ServiceStorage
   private let terms: [String]
   private let corsOrigins: [String]
+  private let timeZone: String?
 
   package init(_ section: SettingsSection, in topology: TopologyFacts) throws(SettingsError) {
     storage = try ServiceStorage(of: Self.key, section, in: topology, content: "large writes")
     if let orders = storage.orders, !topology.tablesWithStreams.contains(orders) {
       throw topology.file.refusal(of: Self.key, "follows the table \(orders); give that a 'StreamSpecification'")
     }
+    timeZone = try topology.file.given(SiteZone.key.name)
     terms = try section.texts("terms").map(section.locate).map(Files.resolvedParents)
     corsOrigins = try section.texts("corsOrigins")
     try CoordinatorSettings.checkOrigins(corsOrigins, file: section.file)
@@ -53,7 +56,7 @@ package struct FHIRService: ServiceDescriptor {
   package func settings(at place: ServicePlace) -> [ServiceSetting] {
     storage.settings(at: place) + [
       .init("postgres", place.postgres), .init("terms", terms), .init("listen", place.addresses["port"]),
-      .init("certificate", place.certificate), .init("corsOrigins", corsOrigins),
+      .init("certificate", place.certificate), .init("corsOrigins", corsOrigins), .init(SiteZone.key.name, timeZone),
     ]
   }
 

@@ -1,5 +1,6 @@
 package import ServiceKit
 package import Settings
+package import TimeZones
 
 /// The settings file of `gantry fhir`.
 package struct FHIRSettings: Sendable {
@@ -28,7 +29,7 @@ package struct FHIRSettings: Sendable {
       SettingKey("postgres", .text("a connection URL"), "The database for the search index."),
       SettingKey("createTable", .flag, default: "true", "Makes the table if it is missing."),
       SettingKey("orders", .text("a table's name"), default: "none", "The department's table, which is shown."),
-      CoordinatorSettings.corsOriginsKey,
+      CoordinatorSettings.corsOriginsKey, SiteZone.key,
     ] + storeKeys + ListenSettings.keys(of: "HTTP", default: defaultListen) + ProcessSettings.keys(name: "fhir")
 
   package let process: ProcessSettings
@@ -42,6 +43,8 @@ package struct FHIRSettings: Sendable {
   package let bucket: String
   package let orders: String?
   package let terms: [String]
+  /// For dates and times of a search that name no zone.
+  package let timeZone: TimeZoneRules
 
   package init(_ section: SettingsSection) throws {
     process = try ProcessSettings(section)
@@ -50,6 +53,7 @@ package struct FHIRSettings: Sendable {
     (documents, bucket) = (try section.text("documents"), try section.text("bucket"))
     (table, createsTable) = (try section.text("table"), try section.flag("createTable"))
     (postgres, orders) = (try section.text("postgres"), try section.given("orders"))
+    timeZone = try SiteZone.read(section) ?? .utc
     terms = try section.texts("terms")
   }
 }

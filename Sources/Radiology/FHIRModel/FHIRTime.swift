@@ -9,6 +9,8 @@ package struct FHIRTime: Sendable {
   package private(set) var hasTime = false
   package private(set) var hasSeconds = false
   package private(set) var hasZone = false
+  /// East of UTC.
+  package private(set) var offsetMinutes = 0
 
   package init?(_ utf8: [UInt8]) {
     var rest = utf8[...]
@@ -20,6 +22,7 @@ package struct FHIRTime: Sendable {
     guard let minutes = Self.zoneMinutes(&rest), rest.isEmpty else { return nil }
     let start = microseconds.lowerBound + time - Int64(minutes) * 60 * Self.second
     microseconds = start..<start + length
+    offsetMinutes = minutes
   }
 
   static func isTimeOfDay(_ utf8: [UInt8]) -> Bool {

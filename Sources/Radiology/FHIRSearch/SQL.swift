@@ -21,6 +21,7 @@ struct SQL: ExpressibleByStringInterpolation, StringInterpolationProtocol, Senda
   mutating func appendInterpolation(text: String) { pieces.append(.value(.text(text))) }
   mutating func appendInterpolation(texts: [String]) { pieces.append(.value(.texts(texts))) }
   mutating func appendInterpolation(list: [Int]) { pieces += [.value(.list(list)), .text("::bigint[]")] }
+  mutating func appendInterpolation(constant: Int) { pieces.append(.text("\(constant)")) }
   mutating func appendInterpolation(sortColumn index: Int) { pieces.append(.text("sort\(index)")) }
 
   var statement: Statement {

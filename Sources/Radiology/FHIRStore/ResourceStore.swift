@@ -25,7 +25,8 @@ package struct ResourceStore: Sendable {
   /// Removes the data of a closed datastore. It may be repeated.
   package func erase(origin: String) async throws {
     try await log.erase(origin: origin)
-    try await stores.index(origin: origin).drop()
+    let index = stores.index(origin: origin)
+    for schema in try await [index] + index.otherFormats() { try await schema.drop() }
   }
 
   /// Refuses with 404 if the datastore is missing, and with 503 while its index is far behind.
@@ -44,6 +45,16 @@ package struct ResourceStore: Sendable {
   }
 
   package func dropIndex() async throws { try await stores.index(origin: log.head().value.origin).drop() }
+
+  /// Builds the index, and then drops those of other releases. Until then they may be the last copy of a lost write.
+  package func upgradeIndex() async throws {
+    let others = try await stores.index(origin: log.head().value.origin).otherFormats()
+    if others.isEmpty { return }
+    while case (let indexed, let total) = try await index(for: .seconds(1)), indexed < total {
+      try Task.checkCancellation()
+    }
+    for other in others { try await other.drop() }
+  }
 
   /// Works on the index until it is whole, or the time is over.
   package func index(for time: Duration) async throws -> (indexed: Int, total: Int) {

@@ -32,7 +32,7 @@ package final class FilingClerk: Sendable {
   private let state = Mutex(State())
 
   package init(_ settings: FilingSettings, logger: Logger) throws {
-    let printer = try ReportPrinter(fontPath: settings.font)
+    let printer = try ReportPrinter(fontPath: settings.font, zone: settings.timeZone)
     service = try ServiceConnection(endpoint: settings.endpoint, region: settings.region)
     bucket = try DocumentBucket(settings.bucket, endpoint: settings.documents, region: settings.region, logger: logger)
     filer = ReportFiler(RecordTable(settings.table, service.client), bucket) { try printer.print($0) }

@@ -1,6 +1,8 @@
+internal import Dates
 internal import OS
 internal import Records
 internal import Synchronization
+internal import TimeZones
 
 /// Lays out a report.
 final class ReportPrinter: Sendable {
@@ -13,9 +15,11 @@ final class ReportPrinter: Sendable {
 
   private let fontPath: String
   private let fontFile: [UInt8]
+  private let zone: TimeZoneRules?
   private let usedStandIns = Atomic(false)
 
-  init(fontPath: String) throws {
+  init(fontPath: String, zone: TimeZoneRules?) throws {
+    self.zone = zone
     self.fontPath = fontPath
     do { fontFile = try InputFile(argument: fontPath).read(bytesMax: Self.fontBytesMax) } catch {
       throw CommandError("\(fontPath) cannot be read: \(error.reason); install fonts-dejavu-core, or set 'font'")
@@ -32,7 +36,7 @@ final class ReportPrinter: Sendable {
 
   func print(_ sheet: ReportSheet) throws -> [UInt8] {
     let pdf = try PDFWriter(fontPath: fontPath, fontFile: fontFile)
-    let facts = Self.facts(of: sheet).map { name, value in
+    let facts = self.facts(of: sheet).map { name, value in
       "\(name): \(value?.isEmpty == false ? String(value?.map { $0.isNewline ? " " : $0 } ?? []) : "not recorded")"
     }
     var head = Array(pdf.lines(facts.prefix(4).joined(separator: " · "), size: 8).prefix(Self.headLinesMax))
@@ -51,7 +55,7 @@ final class ReportPrinter: Sendable {
     return try pdf.finish(head: head + pdf.lines(""), body: body, foot: foot)
   }
 
-  private static func facts(of sheet: ReportSheet) -> [(String, String?)] {
+  private func facts(of sheet: ReportSheet) -> [(String, String?)] {
     func list(_ parts: String?...) -> String { parts.compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: ", ") }
     let (patient, order, text) = (sheet.patient, sheet.order, sheet.text)
     let code = sheet.report.reportedCode ?? order?.procedureCode
@@ -74,9 +78,13 @@ final class ReportPrinter: Sendable {
     return facts + (text.isCorrected ? [("Corrected", readable(text.correctedAt))] : [])
   }
 
-  /// A day, or a time in another application's form, stays as it is.
-  private static func readable(_ time: String?) -> String? {
-    guard let time, time.hasSuffix("Z"), time.dropFirst(10).first == "T" else { return time }
-    return "\(time.prefix(10)) \(time.dropFirst(11).prefix(5)) UTC"
+  /// A day stays as it is. Without the site's zone, so does a time in another application's form.
+  private func readable(_ text: String?) -> String? {
+    guard let text, text.count > 10, zone != nil || text.hasSuffix("Z"), let time = Timestamp(text) else { return text }
+    let second = Int(time.microseconds / 1_000_000)
+    let offset = zone?.offset(at: second) ?? 0
+    let local = CalendarTime(seconds: second + offset).iso
+    let suffix = offset == 0 ? "" : TimeZoneRules.text(ofOffset: offset, separator: ":")
+    return "\(local.prefix(10)) \(local.dropFirst(11).prefix(5)) UTC\(suffix)"
   }
 }

@@ -40,13 +40,15 @@ public struct HL7Time: Sendable, Equatable {
 
   /// `20260301083000+0000`.
   public var stamp: String { iso.filter(\.isNumber) + "+0000" }
+  /// `20260301003000`, on the clocks of a zone.
+  package func digits(in zone: HL7Zone) -> String { local(in: zone).iso.filter(\.isNumber) }
   /// `2026-03-01T08:30:00Z`.
   public var iso: String { CalendarTime(ms: ms).iso }
   /// `2026-03-01T08:30:00.250Z`.
   public var preciseISO: String { CalendarTime(ms: ms).preciseISO }
 
   /// `2026-03-01`, by the calendar of a zone.
-  public func day(in zone: HL7Zone) -> String {
-    CalendarTime(ms: ms + zone.offset(at: ms / 1_000) * 1_000).day.description
-  }
+  public func day(in zone: HL7Zone) -> String { local(in: zone).day.description }
+
+  private func local(in zone: HL7Zone) -> CalendarTime { CalendarTime(ms: ms + zone.offset(at: ms / 1_000) * 1_000) }
 }

@@ -3,6 +3,7 @@ internal import Items
 package import OS
 package import ServiceKit
 package import Settings
+internal import TimeZones
 
 package struct ImagingService: ServiceDescriptor {
   package static let role = "imaging"
@@ -29,9 +30,11 @@ package struct ImagingService: ServiceDescriptor {
   private let instanceMiBMax: Int
   private let senders: [DICOMSender]
   private let corsOrigins: [String]
+  private let timeZone: String?
 
   package init(_ section: SettingsSection, in topology: TopologyFacts) throws(SettingsError) {
     storage = try ServiceStorage(of: Self.key, section, in: topology, content: "pixels")
+    timeZone = try topology.file.given(SiteZone.key.name)
     instanceMiBMax = try section.integer("instanceMiBMax")
     corsOrigins = try section.texts("corsOrigins")
     try CoordinatorSettings.checkOrigins(corsOrigins, file: section.file)
@@ -49,7 +52,7 @@ package struct ImagingService: ServiceDescriptor {
     storage.settings(at: place) + [
       .init("instanceMiBMax", instanceMiBMax),
       .init("listen", place.addresses["port"]), .init("dicom", place.addresses["dicomPort"]),
-      .init("certificate", place.certificate), .init("corsOrigins", corsOrigins),
+      .init("certificate", place.certificate), .init("corsOrigins", corsOrigins), .init(SiteZone.key.name, timeZone),
       .init("senders", yaml: senders.isEmpty ? nil : JSONValue.array(senders.map(\.json)).compact),
     ]
   }

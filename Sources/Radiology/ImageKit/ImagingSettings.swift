@@ -1,5 +1,6 @@
 package import ServiceKit
 package import Settings
+package import TimeZones
 
 /// The settings file of `gantry imaging`.
 package struct ImagingSettings: Sendable {
@@ -23,7 +24,7 @@ package struct ImagingSettings: Sendable {
       SettingKey("documents", .text("http://host:port"), "The S3 API that has the pixels."),
       SettingKey("createTable", .flag, default: "true", "Makes the index if it is missing."),
       SettingKey("orders", .text("a table's name"), default: "none", "The department's table, which studies join."),
-      CoordinatorSettings.corsOriginsKey,
+      CoordinatorSettings.corsOriginsKey, SiteZone.key,
     ] + storeKeys + ListenSettings.keys(of: "HTTP", default: defaultListen) + DICOMPortSettings.keys
     + ProcessSettings.keys(name: "imaging")
 
@@ -37,6 +38,7 @@ package struct ImagingSettings: Sendable {
   package let bucket: String
   package let orders: String?
   package let instanceBytesMax: Int
+  package let timeZone: TimeZoneRules?
   package let dicom: DICOMPortSettings
 
   package init(_ section: SettingsSection) throws {
@@ -47,6 +49,7 @@ package struct ImagingSettings: Sendable {
     (table, createsTable) = (try section.text("table"), try section.flag("createTable"))
     orders = try section.given("orders")
     instanceBytesMax = try section.integer("instanceMiBMax") << 20
+    timeZone = try SiteZone.read(section)
     dicom = try DICOMPortSettings(section)
   }
 }

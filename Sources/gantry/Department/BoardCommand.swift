@@ -37,6 +37,7 @@ struct BoardCommand: ParsableCommand {
   var cacheSeconds = CacheLimits.entrySeconds
   @Option(help: ArgumentHelp("The S3 service that holds the documents.", valueName: "url")) var documents: String?
   @Option(help: ArgumentHelp("The imaging service, for previews.", valueName: "url")) var imaging: String?
+  @OptionGroup var site: TimeZoneOption
   @Option(help: ArgumentHelp("Serve /healthz, /readyz and /metrics here (loopback).", valueName: "host:port"))
   var admin: String?
   @Option(help: ArgumentHelp("The settings, instead of the options above.", valueName: "file")) var config: String?
@@ -78,6 +79,7 @@ struct BoardCommand: ParsableCommand {
     (settings.insecureListen, settings.imaging) = (insecureListen, imaging)
     (settings.postgres, settings.documents) = (try postgres.map(PostgresOption.taken), documents)
     (settings.redis, settings.redisPasswordFile, settings.cacheSeconds) = (redis, redisPasswordFile, cacheSeconds)
+    settings.timeZone = site.name
     settings.process.admin = admin.flatMap { HostPort($0) }
     if admin != nil, settings.process.admin?.isLoopback != true {
       throw ValidationError("--admin takes HOST:PORT on loopback.")

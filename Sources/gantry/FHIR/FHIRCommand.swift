@@ -58,6 +58,7 @@ struct ServeFHIRCommand: ParsableCommand {
       "Where HTTP is served; port 0: a free one. Default: \(FHIRSettings.defaultListen), or a free port with --data.",
       valueName: "host:port"))
   var listen: String?
+  @OptionGroup var site: TimeZoneOption
   @OptionGroup var service: ServiceOptions
 
   func run() throws {
@@ -76,7 +77,7 @@ struct ServeFHIRCommand: ParsableCommand {
     return [
       .init("endpoint", endpoint), .init("region", RequestRegion.name(region, endpoint)), .init("table", table),
       .init("documents", documents), .init("bucket", bucket), .init("postgres", connection.withoutPassword),
-      .init("orders", orders), .init("terms", terms), .init("listen", listen),
+      .init("orders", orders), .init("terms", terms), .init("listen", listen), .init("timeZone", site.name),
     ]
   }
 

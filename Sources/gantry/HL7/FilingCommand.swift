@@ -19,6 +19,7 @@ struct FilingCommand: ParsableCommand {
   @Option(help: ArgumentHelp("The S3 API, such as that of gantry documents.", valueName: "url")) var documents: String?
   @Option(help: "It is made if it is missing.") var bucket = FilingService.defaultBucket
   @Option(help: ArgumentHelp("A TrueType font. Default: DejaVu Sans.", valueName: "file")) var font: String?
+  @OptionGroup var site: TimeZoneOption
   @OptionGroup var service: ServiceOptions
 
   func run() throws {
@@ -26,7 +27,7 @@ struct FilingCommand: ParsableCommand {
       guard let documents else { throw ValidationError("Say where the PDFs go: --documents URL, or --config FILE.") }
       return [
         .init("endpoint", endpoint), .init("region", RequestRegion.name(region, endpoint)), .init("table", table),
-        .init("documents", documents), .init("bucket", bucket), .init("font", font),
+        .init("documents", documents), .init("bucket", bucket), .init("font", font), .init("timeZone", site.name),
       ]
     }
   }

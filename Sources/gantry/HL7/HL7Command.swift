@@ -10,6 +10,7 @@ internal import ServiceKit
 internal import Settings
 internal import Streams
 internal import Telemetry
+internal import TimeZones
 
 struct HL7Command: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
@@ -85,6 +86,7 @@ struct RunGatewayCommand: ParsableCommand {
 
   @OptionGroup var options: GatewayOptions
   @OptionGroup var store: DocumentBucketOptions
+  @OptionGroup var site: TimeZoneOption
   @Option(help: ArgumentHelp("Where senders connect. Default: 127.0.0.1:2575.", valueName: "host:port"))
   var listen: String?
   @Flag(help: "Create the table, with its indexes and stream, if it is missing.") var createTable: Bool = false
@@ -99,6 +101,7 @@ struct RunGatewayCommand: ParsableCommand {
     }
     var settings: GatewaySettings = try GatewaySettings(path: options.config)
     settings.listen = listen ?? settings.listen
+    settings.timeZone = site.zone ?? settings.timeZone
     settings.insecureListen = insecureListen || settings.insecureListen
     var process = ServiceProcess(settings.process, logsJSON: json)
     let table: RecordTable = try options.open(settings)

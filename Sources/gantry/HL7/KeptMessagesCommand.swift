@@ -7,6 +7,7 @@ internal import Records
 internal import Serving
 internal import Settings
 internal import Telemetry
+internal import TimeZones
 
 struct KeptMessagesCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
@@ -51,7 +52,7 @@ struct ResendMessagesCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "resend", abstract: "Applies kept messages again, as they are or corrected.",
     discussion: """
-      The command is a gateway of its own. If yours has settings for its senders, pass the same --config.
+      The command is a gateway of its own. If yours has a time zone or settings for its senders, pass the same --config.
         gantry hl7 resend ID --file corrected.hl7
         gantry hl7 resend ID --same-patient
         gantry hl7 resend --all --config gateway.yaml
@@ -63,6 +64,7 @@ struct ResendMessagesCommand: AsyncParsableCommand {
   var file: String?
   @OptionGroup var options: GatewayOptions
   @OptionGroup var store: DocumentBucketOptions
+  @OptionGroup var site: TimeZoneOption
   @Flag(help: "After a review: the message means the patient that has its number.") var samePatient = false
   @Flag(help: "After a review: the message means another person, who gets a chart of their own.") var newPatient = false
   @OptionGroup var loss: LossOptions
@@ -81,6 +83,8 @@ struct ResendMessagesCommand: AsyncParsableCommand {
     try await options.withTable { (settings: GatewaySettings, table: RecordTable) in
       var registry: MetricRegistry = MetricRegistry()
       let logger: Logger = ProcessLog.logger(process: "resend", format: .text, level: .warning)
+      var settings = settings
+      settings.timeZone = site.zone ?? settings.timeZone
       let bucket = try store.open(settings, options, logger)
       let desk: MessageDesk = MessageDesk(
         settings, table, &registry, logger, bucket: bucket, keepsRefused: corrected == nil, decision: decision)

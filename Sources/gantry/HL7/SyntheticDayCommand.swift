@@ -4,6 +4,7 @@ internal import HL7
 internal import Logging
 internal import ServiceKit
 internal import Settings
+internal import TimeZones
 
 struct SyntheticDayCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
@@ -24,11 +25,12 @@ struct SyntheticDayCommand: ParsableCommand {
       SettingKey("consentForms", .flag, default: "false", "As --consent-forms."),
       SettingKey("imaging", .text("a URL"), default: "none", "As --imaging."),
       SettingKey("region", .text("a region name"), default: "as --region", "The region that studies are signed for."),
+      SiteZone.key,
     ] + ProcessSettings.keys(name: "day")
 
   @Option(help: "How many messages to make.") var messages: Int = 1_000
   @Option(help: "The same seed and start give the same messages.") var seed: UInt32 = 1
-  @Option(help: ArgumentHelp("When the first patient comes, in UTC.", valueName: "YYYYMMDDHHMM"))
+  @Option(help: ArgumentHelp("When the first patient comes, in --time-zone or UTC.", valueName: "YYYYMMDDHHMM"))
   var start: String = "202403040700"
   @Flag(help: "Send the last 40 minutes, then each message at its time, until stopped.") var live: Bool = false
   @Option(help: ArgumentHelp("Play live with the settings that a topology has written.", valueName: "file"))
@@ -38,6 +40,7 @@ struct SyntheticDayCommand: ParsableCommand {
   @Option(help: ArgumentHelp("Send each exam's made-up study to this imaging service.", valueName: "url"))
   var imaging: String?
   @Option(help: "The region that studies are signed for.") var region = "us-east-1"
+  @OptionGroup var site: TimeZoneOption
   @OptionGroup var options: SendingOptions
 
   func run() throws {
@@ -45,7 +48,7 @@ struct SyntheticDayCommand: ParsableCommand {
     guard (1...Self.messagesMax).contains(messages) else {
       throw ValidationError("--messages takes 1 to \(Self.messagesMax).")
     }
-    guard let time: HL7Time = HL7Time(start, in: .utc), time.ms >= 0 else {
+    guard let time: HL7Time = HL7Time(start, in: HL7Zone(site.zone ?? .utc)), time.ms >= 0 else {
       throw ValidationError("--start takes a time since 1970, such as 202403040700.")
     }
     let day = SyntheticDay(seed: seed, startMs: time.ms, hasForms: consentForms).prefix(messages)
@@ -57,7 +60,7 @@ struct SyntheticDayCommand: ParsableCommand {
 
   private func send(_ day: [SyntheticMessage]) async throws {
     let scanner = try imaging.map {
-      try SyntheticScanner(endpoint: $0, region: region, authorities: options.authorities)
+      try SyntheticScanner(endpoint: $0, region: region, authorities: options.authorities, zone: site.zone)
     }
     try await options.send(day.map(\.bytes))
     guard let scanner else { return }
@@ -74,8 +77,10 @@ struct SyntheticDayCommand: ParsableCommand {
     if section.has("gateway") { target.to = try options.to ?? section.text("gateway") }
     if section.has("authorities") { target.authorities = try options.authorities ?? section.text("authorities") }
     let hasForms = try consentForms || section.flag("consentForms")
+    let zone = try site.zone ?? SiteZone.read(section)
     let scanner = try (imaging ?? section.given("imaging")).map {
-      try SyntheticScanner(endpoint: $0, region: section.given("region") ?? region, authorities: target.authorities)
+      try SyntheticScanner(
+        endpoint: $0, region: section.given("region") ?? region, authorities: target.authorities, zone: zone)
     }
     var process = ServiceProcess(try ProcessSettings(section), logsJSON: options.json)
     let logger: Logger = process.logger

@@ -36,6 +36,7 @@ struct ServeImagingCommand: ParsableCommand {
   var listen = ImagingSettings.defaultListen
   @Option(help: ArgumentHelp("Where C-STORE is served; port 0: a free one.", valueName: "host:port"))
   var dicom = DICOMPortSettings.defaultAddress
+  @OptionGroup var site: TimeZoneOption
   @OptionGroup var service: ServiceOptions
 
   func run() throws {
@@ -44,7 +45,7 @@ struct ServeImagingCommand: ParsableCommand {
       return [
         .init("endpoint", endpoint), .init("region", RequestRegion.name(region, endpoint)), .init("table", table),
         .init("documents", documents), .init("bucket", bucket), .init("orders", orders), .init("listen", listen),
-        .init("dicom", dicom),
+        .init("dicom", dicom), .init("timeZone", site.name),
       ]
     }
   }

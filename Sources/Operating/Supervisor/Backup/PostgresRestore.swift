@@ -113,7 +113,7 @@ package struct PostgresRestore: Sendable {
     guard let state = try ClusterState.load(folder), let postgres = topology.postgres,
       postgres.processNames.allSatisfy({ state.ports(of: $0) != nil })
     else { throw CommandError("the cluster runs with another PostgreSQL; run \(folder.command("down")), then up") }
-    for process in ClusterPlan.postgres(postgres, state, folder) {
+    for process in ClusterPlan.postgres(postgres, timeZone: topology.timeZone, state, folder) {
       try process.write(folder, requiresTLS: topology.requiresTLS)
     }
     guard postgres.failsOver else { return }

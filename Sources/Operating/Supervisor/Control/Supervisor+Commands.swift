@@ -119,6 +119,7 @@ extension DescribedProcess {
 extension ClusterPlan.Process {
   func write(_ folder: DataFolder, requiresTLS: Bool) throws(CommandError) {
     try Files.makeFolder(folder.folder(of: name))
+    if role.isPostgresServer { try PostgresServer(folder, name).setTimeZone(timeZone) }
     if role == .postgres {
       let server = PostgresServer(folder, name)
       try server.meet(partner)

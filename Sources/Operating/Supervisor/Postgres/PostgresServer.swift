@@ -11,6 +11,7 @@ package import Topology
 /// NAME/pgpass     the role's password, as libpq reads it; written last, so that it says that all is there
 /// NAME/hba.conf   who may connect: that role, with its password; with a backup also the superuser, by a private socket
 /// NAME/tls        exists while it takes only TLS
+/// NAME/timezone   the site's time zone, if the topology names one
 /// NAME/partner    the other server, where one follows the other: its name and port
 /// NAME/data.lock  held while a server with a partner starts, or while its data is replaced
 /// NAME/data.former  its data as it was when it gave way to a promoted partner; later copies end in .2, .3, …
@@ -36,6 +37,7 @@ package struct PostgresServer: Sendable {
 
   var passwordPath: String { PostgresLogin(folder, name).passwordPath }
   private var accessPath: String { "\(folder.folder(of: name))/hba.conf" }
+  private var timeZonePath: String { "\(folder.folder(of: name))/timezone" }
 
   /// The version that its data is of; nil where there is none.
   var version: Int? {
@@ -86,6 +88,13 @@ package struct PostgresServer: Sendable {
 
   var settings: [String] {
     PostgresBackup(folder).settings(of: name) + ["max_wal_size=512MB", "jit=off"] + discreetLog + tlsSettings
+      + (Files.text(timeZonePath).map { ["timezone=\($0)"] } ?? [])
+  }
+
+  /// Notes it before the server starts. `CURRENT_DATE` and `DATE_TRUNC` follow it. Our own sessions choose UTC.
+  func setTimeZone(_ name: String?) throws(CommandError) {
+    guard name != Files.text(timeZonePath) else { return }
+    if let name { try Files.replace(timeZonePath, with: name) } else { try Files.removeTree(timeZonePath) }
   }
 
   func command(port: Int) throws(CommandError) -> Program {

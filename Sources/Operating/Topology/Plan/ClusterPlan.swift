@@ -16,6 +16,8 @@ package struct ClusterPlan: Sendable {
     package var postgres: String?
     /// Of a PostgreSQL with a standby, and of the standby.
     package var partner: Partner?
+    /// The default of a PostgreSQL's sessions.
+    package var timeZone: String?
     /// Nil without TLS.
     package var certificates: CertificateFolder?
     /// Further names for its certificate.
@@ -70,7 +72,9 @@ package struct ClusterPlan: Sendable {
       return Region(name: region.name, processes: nodes + coordinators)
     }
     regions[0].failover = Self.failoverAddresses(topology, state, folder)
-    if let postgres = topology.postgres { regions[0].processes += Self.postgres(postgres, state, folder) }
+    if let postgres = topology.postgres {
+      regions[0].processes += Self.postgres(postgres, timeZone: topology.timeZone, state, folder)
+    }
     if let sink = topology.sink {
       regions[0].processes.append(Self.sink(sink, topology, state, folder, endpoints: all[0].endpoints))
     }
@@ -87,9 +91,16 @@ package struct ClusterPlan: Sendable {
   }
 
   package static func postgres(
-    _ postgres: Topology.Postgres, _ state: ClusterState, _ folder: DataFolder
+    _ postgres: Topology.Postgres, timeZone: String?, _ state: ClusterState, _ folder: DataFolder
   ) -> [Process] {
-    if postgres.failsOver { return failoverProcesses(postgres, state, folder) }
+    var processes = postgres.failsOver ? failoverProcesses(postgres, state, folder) : servers(postgres, state, folder)
+    for index in processes.indices where postgres.servers.contains(processes[index].name) {
+      processes[index].timeZone = timeZone
+    }
+    return processes
+  }
+
+  private static func servers(_ postgres: Topology.Postgres, _ state: ClusterState, _ folder: DataFolder) -> [Process] {
     let servers = postgres.servers.map { Partner(name: $0, port: ports(state, $0).listen) }
     return servers.map { server in
       Process(

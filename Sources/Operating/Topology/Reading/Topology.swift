@@ -126,6 +126,8 @@ public struct Topology: Sendable {
   public var audits: Bool = false
   /// Whether everything is kept in the archive.
   public var backsUp = false
+  /// The name of the site's time zone.
+  package var timeZone: String?
   var exposure: APIExposure = APIExposure()
   var stores: StoreChoices = StoreChoices()
   /// The host of each node, by its name. Empty: all run on this machine.

@@ -2,6 +2,7 @@ internal import EmbeddedFiles
 internal import OS
 internal import ServiceList
 public import Settings
+internal import TimeZones
 
 extension Topology {
   /// Reads a built-in topology by its name, or a file by its path. A path wins where both exist and it has a slash or
@@ -38,6 +39,7 @@ extension Topology {
     logLevel = try section.choice("logLevel", as: LogLevel.self)
     emulation = try EmulationSettings(section)
     traces = try TraceDestination.read(section)
+    timeZone = try SiteZone.read(section)?.name
     backsUp = try section.flag(Self.backupKey.name)
     audits = try section.choice(AuditSettings.topologyKey.name) == "required"
     for region in try section.sections("regions", keys: Self.regionKeys) { regions.append(try Region(region)) }
@@ -180,7 +182,7 @@ extension Topology {
     EmulationSettings.tableChangeKey, EmulationSettings.slowCallShareKey, EmulationSettings.slowCallTimeKey,
     EmulationSettings.localKey, AuditSettings.topologyKey, backupKey,
     StoreChoices.archiveKey, StoreChoices.bucketsKey, KinesisSettings.key, EmulationSettings.exportPeriodKey,
-    TraceDestination.key,
+    TraceDestination.key, SiteZone.key,
     SettingKey(
       "nodeSettings", .any("a group of keys (\(NodeTuning.keys.map(\.name).joined(separator: ", ")))"), default: "none",
       "Times and sizes of every node, as in its settings file (gantry node --print-config); for drills."),

@@ -14,6 +14,7 @@ struct BoardSite: Sendable {
   let model: BoardModel
   let queries: ChartQueries
   let search: BoardSearch?
+  let timeZone: String?
   let documents: BoardDocuments?
   let previews: BoardPreviews?
   /// Nil: everybody may see everything.
@@ -54,6 +55,7 @@ struct BoardSite: Sendable {
           "name": login.map { JSONValue.text($0.name) }, "wall": .bool(isForWall),
           "search": search == nil || isForWall ? nil : .bool(true),
           "imaging": previews == nil || isForWall ? nil : .bool(true),
+          "timeZone": timeZone.map { JSONValue.text($0) },
         ]).serialized)
     case "/changes": return Self.json(await model.changes(after: body["after"]?.integer ?? 0, forWall: isForWall))
     case "/timeline": return isForWall ? Self.refusal(403, "A wall display has no timelines.") : await timeline(body)

@@ -4,7 +4,7 @@ import { openEarlier } from "./earlier.js";
 import { ordersOf, turnaround } from "./orders.js";
 import { followReview } from "./review.js";
 import { call, pause, Refusal } from "./server.js";
-import { byId, clock, DAY, duration, element, exactClock, folded, setText } from "./text.js";
+import { byId, clock, DAY, duration, element, exactClock, folded, setText, useZone } from "./text.js";
 import { openTimeline, refreshTimeline } from "./timeline.js";
 import { Worklists } from "./worklists.js";
 
@@ -138,6 +138,7 @@ function showLogin() {
 }
 
 function showBoard(viewer) {
+  byId("clock").title = useZone(viewer.timeZone);
   document.documentElement.classList.toggle("wall", viewer.wall);
   byId("board").hidden = false;
   byId("find").hidden = !viewer.search;

@@ -1,11 +1,11 @@
 // A patient's allergies, diagnoses and death, on cards and at the top of the chart.
 
-import { clock, element, fullDate, joined, noonOf } from "./text.js";
+import { clock, element, fullDate, instantOf, joined } from "./text.js";
 
 const ENDINGS = { INACTIVE: "inactive", REMOVED: "deleted" };
 
 /** The sender may have given only a year, a month or a day. */
-const dateOf = (text = "") => (text.length < 10 ? text : fullDate(text.length === 10 ? noonOf(text) : Date.parse(text)));
+const dateOf = (text = "") => (text.length < 10 ? text : fullDate(instantOf(text)));
 
 const isActive = ({ status = "ACTIVE" }) => status === "ACTIVE";
 
@@ -39,7 +39,7 @@ const section = (kind, title, lines) =>
 
 export function chartAlerts({ death, allergies = [], diagnoses = [], lacksAllergies }) {
   const active = allergies.filter(isActive);
-  const time = joined(dateOf(death?.diedAt), death?.diedAt?.length > 10 && clock(Date.parse(death.diedAt)));
+  const time = joined(dateOf(death?.diedAt), death?.diedAt?.length > 10 && clock(instantOf(death.diedAt)));
   return [
     death && element("p", "alert death", joined("Deceased", time, death.source && `from ${death.source}`)),
     lacksAllergies && element("p", "alert lacking", "Some allergies were sent but not stored. Read them in the sending system."),

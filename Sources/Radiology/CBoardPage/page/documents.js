@@ -1,7 +1,7 @@
 // A patient's documents, as events of the timeline.
 
 import { post } from "./server.js";
-import { byId, element, joined, MINUTE } from "./text.js";
+import { byId, element, instantOf, joined, MINUTE } from "./text.js";
 
 const KINDS = new Map([["REPORT", "Report as PDF"], ["ATTACHMENT", "Attachment"], ["CONSENT", "Consent form"]]);
 
@@ -33,7 +33,7 @@ export function documentEvents({ id, documents = [] }, orders) {
     link.addEventListener("click", () => download(id, SK, name, trouble));
     const caution = joined(documentStatus !== "CURRENT" && documentStatus?.toLowerCase(), mayBeOutdated && "may be outdated");
     return {
-      title: isSentReport ? "Report as sent" : KINDS.get(documentKind) ?? "Document", list: "", at: Date.parse(createdAt),
+      title: isSentReport ? "Report as sent" : KINDS.get(documentKind) ?? "Document", list: "", at: instantOf(createdAt),
       subject: joined(order.procedureDescription ?? order.procedureCode, order.accessionNumber),
       parts: [caution && element("div", "caution", caution), link, trouble],
     };

@@ -1,7 +1,7 @@
 // The search among all patients of the mirror, including those who have left the board.
 
 import { call } from "./server.js";
-import { byId, element, fullDate, joined, nameOf, recordOf, setText } from "./text.js";
+import { byId, element, fullDate, instantOf, joined, nameOf, recordOf, setText } from "./text.js";
 import { openTimeline } from "./timeline.js";
 
 const ORDERS_SHOWN = 5;
@@ -11,7 +11,7 @@ function orderLine(order) {
   const status = order.heldAt ? "on hold" : order.orderStatus?.toLowerCase().replace("_", " ");
   const what = order.procedureDescription ?? order.procedureCode;
   const line = element("span", "foot",
-    element("span", "place", joined(fullDate(Date.parse(order.createdAt)), what, order.accessionNumber)),
+    element("span", "place", joined(fullDate(instantOf(order.createdAt)), what, order.accessionNumber)),
     element("span", "badge", status));
   line.dataset.list = order.orderStatus;
   return line;

@@ -1,6 +1,6 @@
 // Which list an order is on, in what place, and how long its steps took. Missing times are NaN.
 
-import { folded, joined, nameOf, noonOf, recordOf } from "./text.js";
+import { folded, instantOf, joined, nameOf, noonOf, recordOf } from "./text.js";
 
 const URGENCIES = ["URGENT", "STAT"];
 const byUrgency = (one, other) => other.urgency - one.urgency || one.since - other.since;
@@ -26,12 +26,12 @@ const SPANS = [
 
 function timesOf(order) {
   return {
-    ordered: Date.parse(order.createdAt),
-    scheduled: noonOf(order.scheduledDate) || Date.parse(order.scheduledDatetime),
-    started: Date.parse(order.startedAt),
-    completed: Date.parse(order.completedAt),
-    reported: Date.parse(order.finalizedAt),
-    cancelled: Date.parse(order.cancelledAt),
+    ordered: instantOf(order.createdAt),
+    scheduled: noonOf(order.scheduledDate) || instantOf(order.scheduledDatetime),
+    started: instantOf(order.startedAt),
+    completed: instantOf(order.completedAt),
+    reported: instantOf(order.finalizedAt),
+    cancelled: instantOf(order.cancelledAt),
   };
 }
 
@@ -41,7 +41,7 @@ export function ordersOf(patient) {
     const list = LISTS.find(({ id }) => id === (isReported ? "REPORTED" : order.orderStatus));
     if (!list) return [];
     const times = timesOf(order);
-    const changed = Date.parse(order.updatedAt);
+    const changed = instantOf(order.updatedAt);
     const since = times[list.time] || changed;
     return {
       ...order, patient, list, times, since,

@@ -1,6 +1,6 @@
 // A report's current text, and on request the messages that it was made from.
 
-import { clock, element, joined, longDate } from "./text.js";
+import { clock, element, instantOf, joined, longDate } from "./text.js";
 
 export const quote = (title, text, kind = "") =>
   text && element("section", `passage ${kind}`, element("h4", "", title), element("blockquote", "", text));
@@ -21,7 +21,7 @@ function noticesOf(report, order) {
 }
 
 function past({ versionStatus = "", statusAt, source, findingsText, impressionText }) {
-  const at = Date.parse(statusAt);
+  const at = instantOf(statusAt);
   const text = [findingsText, impressionText && `Impression: ${impressionText}`].filter(Boolean).join("\n");
   return quote(joined(versionStatus.toLowerCase(), `${longDate(at)}, ${clock(at)}`, source), text || "No text", "past");
 }

@@ -1,12 +1,12 @@
 // The studies that match no order.
 
 import { call, pause } from "./server.js";
-import { byId, clock, element, fullDate, joined, nameOf, setText } from "./text.js";
+import { byId, clock, element, fullDate, instantOf, joined, nameOf, setText } from "./text.js";
 
 const PAUSE_MS = 2000;
 
 function entry(study) {
-  const at = Date.parse(study.createdAt);
+  const at = instantOf(study.createdAt);
   return element("li", "match", element("strong", "", nameOf(study)),
     element("span", "", joined(study.recordNumber, study.assigningAuthority, study.dateOfBirth && `born ${study.dateOfBirth}`)),
     element("span", "", joined(study.accessionNumber, study.modalities, study.studyDescription)),

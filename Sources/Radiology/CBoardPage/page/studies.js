@@ -1,7 +1,7 @@
 // The series of studies, on a card and as events of the timeline.
 
 import { preview } from "./previews.js";
-import { element, joined } from "./text.js";
+import { element, instantOf, joined } from "./text.js";
 
 const line = ({ modality, description, count }) =>
   element("span", "series", element("bdi", "place", joined(modality, description)), element("span", "", `× ${count}`));
@@ -19,7 +19,7 @@ export function studyEvents({ id, studies = [] }, orders) {
   return studies.map((study) => {
     const order = orders.get(study.orderId) ?? {};
     return {
-      title: "Images", list: "IN_PROGRESS", at: Date.parse(study.createdAt),
+      title: "Images", list: "IN_PROGRESS", at: instantOf(study.createdAt),
       subject: joined(study.studyDescription ?? order.procedureDescription, order.accessionNumber, study.studyDate),
       parts: [
         element("p", "", `Study ${study.studyId}`),

@@ -31,8 +31,35 @@ const PLAIN = { ß: "ss", ø: "o", ł: "l", đ: "d", ð: "d", þ: "th", æ: "ae"
 export const folded = (text) =>
   text.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase().replace(/[^ -~]/g, (letter) => PLAIN[letter] ?? letter);
 
+/** The site's zone. Without one, the browser's counts. */
+let timeZone;
+const formatters = new Map();
+
+/** Returns the zone in use: an old browser may not know the site's. */
+export function useZone(name) {
+  formatters.clear();
+  try {
+    timeZone = name && new Intl.DateTimeFormat("en", { timeZone: name }).resolvedOptions().timeZone;
+  } catch {
+    timeZone = undefined;
+  }
+  return timeZone ?? new Intl.DateTimeFormat().resolvedOptions().timeZone;
+}
+
+/** Swedish writes times as ISO 8601 does. */
+const isoClock = format({ dateStyle: "short", timeStyle: "medium" }, "sv-SE");
+
 /** A day without a time is the same day in every zone. */
-export const noonOf = (day) => (day ? Date.parse(`${day}T12:00`) : NaN);
+export function noonOf(day) {
+  const noon = day ? Date.parse(`${day}T12:00Z`) : NaN;
+  return noon - (Date.parse(`${isoClock(noon).replace(" ", "T")}Z`) - noon);
+}
+
+/** At a site with a zone, a time without an offset is in UTC, as in SQL and FHIR. */
+export function instantOf(text) {
+  if (/^\d{4}-\d\d-\d\d$/.test(text)) return noonOf(text);
+  return Date.parse(timeZone && /[T ][\d:.]+$/.test(text) ? `${text}Z` : text);
+}
 
 export function duration(ms) {
   if (!(ms >= 0)) return "–";
@@ -43,9 +70,13 @@ export function duration(ms) {
   return ms < 2 * DAY ? `${Math.floor(minutes / 60)} h` : `${Math.floor(ms / DAY)} days`;
 }
 
-function format(options) {
-  const formatter = new Intl.DateTimeFormat(undefined, { hourCycle: "h23", ...options });
-  return (ms) => (Number.isFinite(ms) ? formatter.format(ms) : "–");
+function format(options, locale) {
+  return (ms) => {
+    if (!formatters.has(options)) {
+      formatters.set(options, new Intl.DateTimeFormat(locale, { hourCycle: "h23", timeZone, ...options }));
+    }
+    return Number.isFinite(ms) ? formatters.get(options).format(ms) : "–";
+  };
 }
 
 export const clock = format({ timeStyle: "short" });

@@ -5,7 +5,7 @@ import { documentEvents } from "./documents.js";
 import { quote, reportParts } from "./report.js";
 import { call, pause } from "./server.js";
 import { studyEvents } from "./studies.js";
-import { byId, clock, element, joined, longDate, nameOf, noonOf, recordOf, setText } from "./text.js";
+import { byId, clock, element, instantOf, joined, longDate, nameOf, noonOf, recordOf, setText } from "./text.js";
 
 /** By the kind of item and its status: the title, and the list whose colour it takes. */
 const STEPS = new Map([
@@ -42,7 +42,7 @@ function stepsOf(item) {
 /** Holds and notes are no steps of an order. */
 function remarksOf({ heldAt, notes, procedureDescription, procedureCode }) {
   const remark = (title, list, at, ...parts) =>
-    ({ title, list, at: Date.parse(at), subject: procedureDescription ?? procedureCode, parts });
+    ({ title, list, at: instantOf(at), subject: procedureDescription ?? procedureCode, parts });
   return [
     ...notes.map(({ at, text }) => remark("Note", "", at, element("blockquote", "", text))),
     ...(heldAt ? [remark("On hold", "CANCELLED", heldAt)] : []),
@@ -62,7 +62,7 @@ function eventsOf(item, orders, versions) {
     const indication = [item.clinicalIndication, ...(item.reasons ?? []).map(diagnosisText)].filter(Boolean).join("\n");
     const parts = isReport ? reportParts(item, order, versions) : [!place && quote("Indication", indication)];
     const day = status === "COMPLETED" && noonOf(item.completedDate);
-    const time = day || Date.parse((isReport && item.amendedAt) || at);
+    const time = day || instantOf((isReport && item.amendedAt) || at);
     return { title, list, subject, source, parts, at: time, hasNoClock: Boolean(day) };
   });
 }

@@ -5,6 +5,7 @@ internal import FHIRModel
 internal import FHIRSearch
 internal import FHIRStore
 internal import Items
+internal import TimeZones
 internal import WebService
 
 /// What all interactions of one HTTP request share.
@@ -13,12 +14,14 @@ struct FHIRCall {
   let files: ChartFiles
   /// Without a slash at its end.
   let base: String
+  let zone: TimeZoneRules
   private let web: any WebCall
   private let access: FHIRAccess
   private let preferences: Set<String>
 
   init(_ web: any WebCall, stores: ResourceStores, access: FHIRAccess, files: ChartFiles) throws {
     self.files = files
+    zone = stores.settings.timeZone
     let named = web.parameters["datastore"]
     if let named, !ResourceKey.isID(named) { throw FHIRRefusal(404, "not-found", "There is no such datastore.") }
     (self.web, self.access, store) = (web, access, stores[named ?? FHIRSettings.defaultDatastore])

@@ -3,6 +3,7 @@ internal import FHIRModel
 internal import FHIRSearch
 internal import FHIRStore
 internal import Items
+internal import TimeZones
 
 /// An interaction that changes nothing.
 struct ReadCall {
@@ -30,9 +31,11 @@ struct ReadCall {
       summary: onlyCounts ? nil : request.value("_summary"), elements: request.value("_elements"), type: type)
     switch (request.kind, request.key) {
     case (.everything, let key?):
-      search = try SearchQuery(everythingOf: key, parameters: rest, base: call.base, isLenient: isLenient)
+      search = try SearchQuery(
+        everythingOf: key, parameters: rest, base: call.base, zone: call.zone, isLenient: isLenient)
     case (.search, let key):
-      search = try SearchQuery(type: type, compartment: key, parameters: rest, base: call.base, isLenient: isLenient)
+      search = try SearchQuery(
+        type: type, compartment: key, parameters: rest, base: call.base, zone: call.zone, isLenient: isLenient)
     case (.history, _): try request.refuseParameters(but: names + ["_count", "_since", "_before"])
     case (.validate, _): try request.refuseParameters()
     default: try request.refuseParameters(but: names)
@@ -114,10 +117,14 @@ struct ReadCall {
 
   private func history(in view: ResourceView) async throws -> FHIRResult {
     // An unescaped plus sign of a zone arrives as a space.
-    guard let since = Timestamp((request.value("_since") ?? "1970-01-01").replacing(" ", with: "+")),
+    let text = (request.value("_since") ?? "1970-01-01").replacing(" ", with: "+")
+    guard var since = Timestamp(text),
       let asked = Int(request.value("_count") ?? "\(Self.historyCount)"), asked > 0,
       let before = Int(request.value("_before") ?? "\(Int.max)")
     else { throw FHIRRefusal.invalid("_since takes an instant. _count and _before take a positive number.") }
+    if FHIRTime(Array(text.utf8))?.hasZone == false {
+      since.microseconds -= Int64(call.zone.offset(atLocal: Int(since.microseconds / 1_000_000))) * 1_000_000
+    }
     let count = min(asked, Self.historyCountMax)
     let numbers = try await view.history(
       type: request.type, id: request.id, sinceMs: (Int(since.microseconds) + 999) / 1_000, before: before,

@@ -1,6 +1,7 @@
 internal import FHIRModel
 internal import FHIRSearch
 internal import FHIRStore
+internal import TimeZones
 internal import WebService
 
 /// The search of a conditional write or reference. Escapes and the order of parameters make no difference.
@@ -65,8 +66,8 @@ struct SearchCondition: Hashable {
   }
 
   /// A criterion that is lost on the way would make a write hit another resource.
-  func query(base: String) throws -> SearchQuery {
-    let query = try SearchQuery(type: type, parameters: criteria.map { ($0.name, $0.value) }, base: base)
+  func query(base: String, zone: TimeZoneRules) throws -> SearchQuery {
+    let query = try SearchQuery(type: type, parameters: criteria.map { ($0.name, $0.value) }, base: base, zone: zone)
     guard query.hasCriteria, !criteria.contains(where: \.value.isEmpty) else {
       throw FHIRRefusal.invalid("Name the resource by its id, or by search parameters with values.")
     }

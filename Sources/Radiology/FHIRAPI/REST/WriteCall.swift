@@ -103,7 +103,7 @@ final class WriteCall {
     if let key = found[condition] { return key }
     try await call.require(Interaction.searchAction)
     let merges = MergedPatients(in: draft)
-    let query = try await condition.following(merges).query(base: call.base)
+    let query = try await condition.following(merges).query(base: call.base, zone: call.zone)
     let limit = deleted.count + 2 + (condition.type == "Patient" ? Self.retiredMatchesMax : 0)
     let all = try await draft.matches(query, limit: limit)
     var matches: [ResourceVersion] = []

@@ -1,13 +1,18 @@
 internal import FHIRModel
+internal import TimeZones
 
 /// Turns the parameters of one query into criteria.
 struct CriteriaReader {
   let links: SearchLinks
+  private let zone: TimeZoneRules
   /// The types that chains and `_has` look at.
   private(set) var joinedTypes = Set<String>()
   private var valueCount = 0
 
-  init(links: SearchLinks) { self.links = links }
+  init(links: SearchLinks, zone: TimeZoneRules) {
+    self.links = links
+    self.zone = zone
+  }
 
   mutating func criterion(_ name: String, _ value: String, of type: IndexedType) throws -> SearchCriterion {
     if name.parts(at: ":")[0] == "_has" { return try reverseChain(name, value, of: type) }
@@ -18,11 +23,13 @@ struct CriteriaReader {
   /// Nil if the compartment has no resources of this type.
   func membership(in owner: ResourceKey, of type: IndexedType) throws -> SearchCriterion? {
     var ways = try type.slots(inCompartment: owner.type).map {
-      SearchCriterion.rows(try ValueMatcher(slot: $0, links: links).conditions(EscapedValue("\(owner)")), in: $0)
+      SearchCriterion.rows(try matcher(of: $0).conditions(EscapedValue("\(owner)")), in: $0)
     }
     if type.name == owner.type { ways.append(.ids([owner.id], of: type.name)) }
     return ways.isEmpty ? nil : .either(ways)
   }
+
+  private func matcher(of slot: SearchSlot) -> ValueMatcher { ValueMatcher(slot: slot, links: links, zone: zone) }
 
   private mutating func plain(_ name: String, _ value: String, of type: IndexedType) throws -> SearchCriterion {
     let (code, modifier) = Self.split(name)
@@ -56,7 +63,7 @@ struct CriteriaReader {
       guard modifier == nil else { throw SearchFault.modifier }
       return try parameter.isID ? .ids(values.map(\.text), of: parameter.type) : composite(values, parameter)
     }
-    let matcher = ValueMatcher(slot: parameter.slot, links: links)
+    let matcher = self.matcher(of: parameter.slot)
     return .rows(try values.flatMap { try matcher.conditions($0, modifier: modifier) }, in: parameter.slot)
   }
 
@@ -67,7 +74,7 @@ struct CriteriaReader {
     let conditions = try values.flatMap { value in
       let parts = value.split(at: "$")
       guard parts.count == slots.count else { throw SearchFault.expected("\(slots.count) values with $ between them") }
-      let matches = try zip(slots, parts).map { try ValueMatcher(slot: $0, links: links).conditions($1) }
+      let matches = try zip(slots, parts).map { try matcher(of: $0).conditions($1) }
       let others: [SQL] = slots.indices.filter { $0 != first }.map {
         let tests = [slots[$0].owns, isShared[$0] ? "TRUE" : "item = v.item", matches[$0].map(\.sql).either]
         return "EXISTS (SELECT FROM \(SearchTables.rows(of: "v.serial")) other WHERE \(tests.all))"

@@ -1,4 +1,5 @@
 internal import FHIRModel
+internal import TimeZones
 
 /// Speeds up `date=geA&date=ltB`, whose halves each match much.
 ///
@@ -14,9 +15,13 @@ enum DateBracket {
   }
 
   /// They follow from the query's own criteria, so they need no test.
-  static func criteria(for query: SearchQuery.Parameters, of type: IndexedType) -> [SearchCriterion] {
+  static func criteria(for query: SearchQuery.Parameters, of type: IndexedType, in zone: TimeZoneRules)
+    -> [SearchCriterion]
+  {
     type.parameters.filter { $0.definition.kind == .date }.compactMap { parameter in
-      let bounds = query.filter { $0.name == parameter.code }.compactMap { try? RangeComparison(date: .init($0.value)) }
+      let bounds = query.filter { $0.name == parameter.code }.compactMap {
+        try? RangeComparison(date: .init($0.value), in: zone)
+      }
       guard let start = bounds.compactMap(\.lowerBound).compactMap(SearchValue.microseconds).max(),
         let end = bounds.compactMap(\.upperBound).first
       else { return nil }

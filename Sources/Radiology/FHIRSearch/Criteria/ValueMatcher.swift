@@ -1,9 +1,11 @@
 internal import FHIRModel
+internal import TimeZones
 
 /// Turns one value of a query into conditions, of which a row must meet one.
 struct ValueMatcher {
   let slot: SearchSlot
   let links: SearchLinks
+  let zone: TimeZoneRules
 
   func conditions(_ value: EscapedValue, modifier: String? = nil) throws -> [RowCondition] {
     guard !value.isEmpty else { throw SearchFault.expected("a value on both sides of each separator") }
@@ -13,9 +15,9 @@ struct ValueMatcher {
     case (.token, nil): [try token(value)]
     case (.token, "text"): [textContains(SearchValue.beyond + TextFolding.fold(value.bytes))]
     case (.token, "of-type"): [try typedIdentifier(value)]
-    case (.reference, "identifier"): [try Self(slot: slot.identifiers, links: links).token(value)]
+    case (.reference, "identifier"): [try Self(slot: slot.identifiers, links: links, zone: zone).token(value)]
     case (.reference, _): try reference(value, type: modifier)
-    case (.date, nil): [try RangeComparison(date: value).condition(in: slot)]
+    case (.date, nil): [try RangeComparison(date: value, in: zone).condition(in: slot)]
     case (.number, nil): [try RangeComparison(number: value).condition(in: slot)]
     case (.quantity, nil): [try quantity(value)]
     default: throw SearchFault.modifier

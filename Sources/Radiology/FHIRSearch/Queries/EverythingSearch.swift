@@ -1,4 +1,5 @@
 internal import FHIRModel
+internal import TimeZones
 
 /// `$everything`: a compartment's owner, its members, and the resources that these refer to.
 struct EverythingSearch: Sendable {
@@ -25,18 +26,19 @@ struct EverythingSearch: Sendable {
     if let types { filters.append("type = ANY (\(texts: types.map(\.name)))") }
   }
 
-  mutating func read(_ name: String, _ value: String) throws {
+  mutating func read(_ name: String, _ value: String, in zone: TimeZoneRules) throws {
     guard ["start", "end", "_since"].contains(name) else {
       throw SearchFault.unsupported("is not supported. $everything has start, end, _since, _type and _count.")
     }
-    guard let span = FHIRTime(EscapedValue(value).withPluses)?.microseconds else {
+    guard let time = FHIRTime(EscapedValue(value).withPluses) else {
       throw SearchFault.expected("a date such as 2026-03-01 or 2026-03-01T08:30:00Z")
     }
+    let (start, end) = DateBound.both(of: time, in: zone)
     switch name {
-    case "start": dateTests.append("substr(high, 3) >= \(SearchValue.key(microseconds: span.lowerBound))")
-    case "end": dateTests.append("substr(key, 3) < \(SearchValue.key(microseconds: span.upperBound))")
+    case "start": dateTests.append(start.test(.high, ">="))
+    case "end": dateTests.append(end.test(.key, "<"))
     default:
-      filters.append("(SELECT updated_ms * 1000 FROM versions WHERE number = r.number) >= \(Int(span.lowerBound))")
+      filters.append("(SELECT updated_ms * 1000 FROM versions WHERE number = r.number) >= \(Int(start.instant))")
     }
   }
 

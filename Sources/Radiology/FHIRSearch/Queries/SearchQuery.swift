@@ -1,4 +1,5 @@
 package import FHIRModel
+package import TimeZones
 
 /// A search whose parameters were checked.
 package struct SearchQuery: Sendable {
@@ -16,12 +17,15 @@ package struct SearchQuery: Sendable {
   private(set) var includes: [IncludeRule] = []
   private(set) var options: SearchOptions
 
-  /// - Parameter type: nil searches all types.
+  /// - Parameters:
+  ///   - type: nil searches all types.
+  ///   - zone: the site's.
   package init(
-    type: String?, compartment: ResourceKey? = nil, parameters: Parameters, base: String, isLenient: Bool = false
+    type: String?, compartment: ResourceKey? = nil, parameters: Parameters, base: String, zone: TimeZoneRules = .utc,
+    isLenient: Bool = false
   ) throws {
     var options = try SearchOptions(parameters, path: "\(compartment?.description ?? "")/\(type ?? "")", isLenient)
-    var reader = CriteriaReader(links: SearchLinks(base: base))
+    var reader = CriteriaReader(links: SearchLinks(base: base), zone: zone)
     self.options = options
     if let type, IndexedType.named[type] == nil { throw FHIRRefusal(404, "not-found", "R4 has no such resource type.") }
     let searched = try type.map { [try IndexedType($0)] } ?? options.takeTypes() ?? IndexedType.all
@@ -29,16 +33,19 @@ package struct SearchQuery: Sendable {
       try compartment.map { try Self.branches(searched, in: $0, reader) } ?? searched.map { TypeSearch(type: $0) }
     try options.takeRest { try read($0, $1, &reader) }
     for (index, branch) in branches.enumerated() {
-      branches[index].criteria += DateBracket.criteria(for: options.used, of: branch.type)
+      branches[index].criteria += DateBracket.criteria(for: options.used, of: branch.type, in: zone)
     }
     try options.checkCursor(keyCount: branches[0].order.count)
     (self.options, types) = (options, reader.joinedTypes.union(branches.map(\.type.name)))
   }
 
-  package init(everythingOf owner: ResourceKey, parameters: Parameters, base: String, isLenient: Bool = false) throws {
+  package init(
+    everythingOf owner: ResourceKey, parameters: Parameters, base: String, zone: TimeZoneRules = .utc,
+    isLenient: Bool = false
+  ) throws {
     var options = try SearchOptions(parameters, path: "\(owner)/$everything", isLenient)
     var search = try EverythingSearch(of: owner, types: options.takeTypes(), links: SearchLinks(base: base))
-    try options.takeRest { try search.read($0, $1) }
+    try options.takeRest { try search.read($0, $1, in: zone) }
     try options.checkCursor(keyCount: 1)
     (self.options, everything) = (options, search)
   }

@@ -1,5 +1,12 @@
 internal import FHIRModel
 
+/// The columns with the two ends of a row's range.
+enum RangeColumn {
+  case key, high
+
+  var name: SQL { self == .key ? "key" : "high" }
+}
+
 /// Where the values of a parameter, or of a composite's component, are among the rows.
 struct SearchSlot: Sendable {
   /// Has the `url` of each resource that has one, for canonical references.
@@ -28,8 +35,8 @@ struct SearchSlot: Sendable {
 
   func key(is value: [UInt8]) -> SQL { "key = \(space + SearchValue.shortened(value))" }
 
-  func keys(from start: [UInt8] = [], before end: [UInt8] = SearchValue.beyond, in column: SQL = "key") -> SQL {
-    "\(column) >= \(space + start) AND \(column) < \(space + end)"
+  func keys(from start: [UInt8] = [], before end: [UInt8] = SearchValue.beyond, in column: RangeColumn = .key) -> SQL {
+    "\(column.name) >= \(space + start) AND \(column.name) < \(space + end)"
   }
 
   func keys(startingWith text: [UInt8]) -> SQL {

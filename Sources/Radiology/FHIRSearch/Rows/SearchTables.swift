@@ -11,7 +11,7 @@ package enum SearchTables {
     ALTER TABLE search_values ALTER text SET STATISTICS 0, ALTER detail SET STATISTICS 0;
     CREATE INDEX ON search_values ((serial + 0));
     CREATE INDEX ON search_values (key, serial) INCLUDE (parameters, scope);
-    CREATE INDEX ON search_values (high) INCLUDE (serial, parameters) WHERE high IS NOT NULL;
+    CREATE INDEX ON search_values (high) INCLUDE (serial, parameters, scope) WHERE high IS NOT NULL;
     """
 
   /// The rows of one resource. `OFFSET 0` hides other conditions, which could lead to another index.

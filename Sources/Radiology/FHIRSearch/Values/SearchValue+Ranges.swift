@@ -10,14 +10,19 @@ extension SearchValue {
   }
 
   static func time(in node: FHIRNode) -> Self? {
+    let value = node.value
     switch node.typeName {
-    case "date", "dateTime", "instant": return moment(node.value)
-    case "Period": return period(node.value)
+    case "date", "dateTime", "instant": return Self(starts: [value], ends: [value])
+    case "Period": return Self(starts: [value["start"]], ends: [value["end"]])
     case "Timing":
       // R4 searches only the outer limits of a schedule.
-      let parts = node.value.all("event").map(moment) + [period(node.value["repeat"]?["boundsPeriod"])]
-      let ends = parts.flatMap { [$0?.key, $0?.high] }.compactMap(\.self).sorted { $0.lexicographicallyPrecedes($1) }
-      return Self(from: ends.first, through: ends.last)
+      let events: [JSONValue?] = value.all("event")
+      let bounds = value["repeat"]?["boundsPeriod"]
+      let start = bounds?["start"]
+      let end = bounds?["end"]
+      let hasBounds = start != nil || end != nil
+      return Self(
+        starts: hasBounds && start == nil ? [] : events + [start], ends: hasBounds && end == nil ? [] : events + [end])
     default: return nil
     }
   }
@@ -39,13 +44,16 @@ extension SearchValue {
     self.init(key: low, high: high.lexicographicallyPrecedes(low) ? low : high)
   }
 
-  private static func moment(_ value: JSONValue?) -> Self? {
-    guard let text = value?.utf8, let span = FHIRTime(text)?.microseconds else { return nil }
-    return Self(key: key(microseconds: span.lowerBound), high: key(microseconds: span.upperBound - 1))
-  }
-
-  private static func period(_ value: JSONValue?) -> Self? {
-    Self(from: moment(value?["start"])?.key, through: moment(value?["end"])?.high)
+  /// From the first start to the last end. A side without a date is open.
+  private init?(starts: [JSONValue?], ends: [JSONValue?]) {
+    func times(_ values: [JSONValue?]) -> [FHIRTime] { values.compactMap { $0?.utf8.flatMap(FHIRTime.init) } }
+    let start = times(starts).map(StoredMoment.init(startOf:)).min { $0.microseconds < $1.microseconds }
+    var end = times(ends).map(StoredMoment.init(endOf:)).max { $0.microseconds < $1.microseconds }
+    if let start, end?.microseconds ?? .max < start.microseconds { end = start }
+    self.init(
+      from: start.map { Self.key(microseconds: $0.microseconds) },
+      through: end.map { Self.key(microseconds: $0.microseconds) })
+    scope = StoredMoment.scope(start: start, end: end)
   }
 
   private static func number(_ value: JSONValue?) -> [UInt8]? {

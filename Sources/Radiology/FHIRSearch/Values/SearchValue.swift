@@ -11,7 +11,8 @@ internal import Items
 /// | token | code | | system | list of folded texts | list of an identifier's types |
 /// | reference | id | | base URL | version | type |
 /// | canonical | URL | | | version | |
-/// | date, number | lowest | highest | | | |
+/// | date | lowest | highest | see ``StoredMoment`` | | |
+/// | number | lowest | highest | | | |
 /// | quantity | lowest | highest | system | unit | code |
 /// | uri | URI | | | URI | |
 struct SearchValue: Hashable {

@@ -3,6 +3,7 @@ internal import DepartmentKit
 internal import Records
 package import ServiceKit
 package import Settings
+package import TimeZones
 
 package struct FilingSettings: Sendable {
   package static let keys =
@@ -11,6 +12,7 @@ package struct FilingSettings: Sendable {
       SettingKey("region", .text("a region name"), default: "us-east-1", "The region that requests are signed for."),
       SettingKey("table", .text("a table's name"), default: RecordTable.defaultName, "The department's table."),
       SettingKey("documents", .text("http://host:port"), "The S3 API."), FilingService.bucketKey, FilingService.fontKey,
+      SiteZone.key,
     ] + ProcessSettings.keys(name: "filing")
 
   package let endpoint: String
@@ -19,6 +21,7 @@ package struct FilingSettings: Sendable {
   package let documents: String
   package let bucket: String
   package let font: String
+  package let timeZone: TimeZoneRules?
   package let process: ProcessSettings
 
   package init(_ section: SettingsSection) throws {
@@ -26,6 +29,7 @@ package struct FilingSettings: Sendable {
     documents = try section.text("documents")
     bucket = try FilingService.bucket(section)
     font = try section.text("font")
+    timeZone = try SiteZone.read(section)
     process = try ProcessSettings(section)
     if Endpoint(documents) == nil {
       throw section.refusal(of: "documents", "takes a URL, such as http://127.0.0.1:9000")

@@ -3,6 +3,7 @@ package import Logging
 package import Records
 internal import Synchronization
 package import Telemetry
+internal import TimeZones
 
 /// Takes frames and answers them: it checks the sender, has each message recorded, and logs and counts the outcome.
 package final class MessageDesk: Sendable {
@@ -10,6 +11,7 @@ package final class MessageDesk: Sendable {
   private let table: RecordTable
   private let bucket: DocumentBucket?
   private let senders: [AllowedSender]
+  private let siteZone: HL7Zone?
   private let keepsRefused: Bool
   private let decision: IdentityDecision?
   private let outcomes: [String: Counter]
@@ -23,6 +25,7 @@ package final class MessageDesk: Sendable {
   ) {
     (self.bucket, self.decision) = (bucket, decision)
     (senders, self.table, self.logger, self.keepsRefused) = (settings.senders, table, logger, keepsRefused)
+    siteZone = settings.timeZone.map(HL7Zone.init)
     var counters: [String: Counter] = [:]
     for name: String in ["applied", "repeated", "skipped", "kept", "denied"] + (bucket == nil ? [] : ["deferred"]) {
       counters[name] = registry.counter("gantry_hl7_messages_total", help: "Messages.", labels: [("outcome", name)])
@@ -101,6 +104,7 @@ package final class MessageDesk: Sendable {
     }
     var rules = sender?.rules ?? SenderRules()
     rules.decision = decision
+    rules.siteZone = siteZone
     switch try await recorder.record(envelope, by: rules, fault: fault) {
     case .applied(let warnings, let isNumberReused):
       outcomes["applied"]?.add()

@@ -2,6 +2,7 @@ internal import HL7
 internal import Records
 internal import ServiceKit
 internal import Settings
+internal import TimeZones
 
 /// A system that may send, and how its messages are read.
 struct AllowedSender: Sendable {
@@ -17,7 +18,7 @@ struct AllowedSender: Sendable {
     SenderNetwork.key,
     SettingKey("characterSet", .text("a name of HL7 or iconv"), default: "MSH-18", "Overrides MSH-18."),
     SettingKey(
-      "timeZone", .text("a zone such as Europe/Berlin"), default: "the offset of MSH-7, or UTC",
+      "timeZone", .text("a zone such as Europe/Berlin"), default: "the offset of MSH-7, the site's zone, or UTC",
       "For times without an offset."),
     SettingKey(
       "authority", .text("an assigning authority"), default: "any",
@@ -50,7 +51,7 @@ struct AllowedSender: Sendable {
     }
     rules.zone = try section.given("timeZone").flatMap { HL7Zone(named: $0) }
     if section.has("timeZone"), rules.zone == nil {
-      throw section.refusal(of: "timeZone", "is not in /usr/share/zoneinfo; check its spelling, or install tzdata")
+      throw section.refusal(of: "timeZone", SiteZone.advice)
     }
     try readDialect(section)
   }

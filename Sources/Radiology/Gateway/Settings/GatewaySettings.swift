@@ -2,6 +2,7 @@ internal import DepartmentKit
 internal import Records
 package import ServiceKit
 internal import Settings
+package import TimeZones
 
 /// Everything a gateway is told at its start.
 package struct GatewaySettings: Sendable {
@@ -12,6 +13,7 @@ package struct GatewaySettings: Sendable {
   package let bucket: String
   package var listen: String
   package var insecureListen: Bool
+  package var timeZone: TimeZoneRules?
   package let process: ProcessSettings
   let awaitsTable: Bool
   let certificate: String?
@@ -26,7 +28,7 @@ package struct GatewaySettings: Sendable {
       SettingKey("region", .text("a region name"), default: "as --region", "The region that requests are signed for."),
       SettingKey("table", .text("a table's name"), default: RecordTable.defaultName, "The department's table."),
       SettingKey("documents", .text("http://host:port"), default: "none", "The S3 API that keeps documents."),
-      FilingService.bucketKey,
+      FilingService.bucketKey, SiteZone.key,
       SettingKey("awaitsTable", .flag, default: "true", "Whether it waits for a missing table, or exits."),
       SettingKey("listen", .text("host:port"), default: "127.0.0.1:2575", "Where senders connect."),
       SettingKey("certificate", .text("a PEM file"), default: "none", "With a certificate, senders must use TLS."),
@@ -44,8 +46,6 @@ package struct GatewaySettings: Sendable {
       + SettingKey.documentation(AllowedSender.codeKeys, title: "Each of a sender's 'codes'")
   }
 
-  /// Reads time zones, so call it before other threads start.
-  ///
   /// - Parameter path: nil: the defaults, and a missing table is an error.
   package init(path: String?) throws {
     let section: SettingsSection =
@@ -59,6 +59,7 @@ package struct GatewaySettings: Sendable {
     (certificate, key) = (try section.given("certificate"), try section.given("key"))
     clientAuthorities = try section.given("clientAuthorities")
     senders = try section.sections("senders", keys: AllowedSender.keys).map(AllowedSender.init)
+    timeZone = try SiteZone.read(section)
     process = try ProcessSettings(section)
     if section.has("senders"), senders.isEmpty { throw section.refusal(of: "senders", "lists nobody") }
     for name: String in ["key", "clientAuthorities"] where section.has(name) && certificate == nil {

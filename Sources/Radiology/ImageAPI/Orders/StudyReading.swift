@@ -2,6 +2,7 @@ internal import ImageKit
 internal import ImageStore
 internal import Items
 internal import Records
+internal import TimeZones
 
 /// Reads a study from all datastores, as often as one report needs it.
 final class StudyReading {
@@ -67,7 +68,7 @@ final class StudyReading {
     let counts = Dictionary(
       uniqueKeysWithValues: own.map { ($0.place.imageSet, [$0.instanceCount, $0.intactCount, $0.updatedAtMs]) })
     if counts == knownFacts.counts { return knownFacts.facts }
-    var found = StudyFacts(studyUID: uid)
+    var found = StudyFacts(studyUID: uid, zone: images.settings.timeZone)
     for record in own { try await images.visitNotableInstances(of: record) { found.add($0) } }
     var facts: StoredStudy.Facts = [:]
     for (id, event) in found.doseItems { facts["DOSE#\(id)"] = event }
@@ -87,7 +88,8 @@ final class StudyReading {
       modality: set.text(.modality), title: set.text(.seriesDescription), count: record.instanceCount,
       hasFrames: record.frameCount > 0)
     stored.number = set.text(.seriesNumber).flatMap { Int($0) }
-    stored.studyDate = set.text(.studyDate)
+    let siteDate = images.settings.timeZone.flatMap { DeviceTime(studyOf: set)?.converted(to: $0).date }
+    stored.studyDate = siteDate?.filter(\.isNumber) ?? set.text(.studyDate)
     stored.studyTitle = set.text(.studyDescription)
     return stored
   }

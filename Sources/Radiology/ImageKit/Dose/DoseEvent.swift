@@ -17,6 +17,9 @@ struct DoseEvent {
   let reportUID: String
   /// DICOM's date and time, which sort as text.
   let reportedAt: String
+  /// Of the report's times from UTC, if it says so.
+  let offset: String?
+  var started: DeviceTime?
   var uid = ""
   /// By the name of the item's attribute, like `doses`.
   var labels: [String: String] = [:]
@@ -46,6 +49,7 @@ struct DoseEvent {
 
   mutating func start(at moment: DeviceTime?) {
     guard let moment else { return }
+    started = moment
     labels["eventDate"] = moment.date
     labels["eventTime"] = moment.time
   }
@@ -62,7 +66,7 @@ struct DoseEvent {
     labels["eventType"] = type?.codeMeaning
     labels["phantom"] = Self.phantoms[phantom?.codeValue ?? ""] ?? phantom?.codeMeaning
     labels["laterality"] = Self.sides[item("G-C171", "272741003")?.codedValue?.codeValue ?? ""]
-    start(at: DeviceTime(item("111526")?.dateTimeValue))
+    start(at: DeviceTime(item("111526")?.dateTimeValue, offset: offset))
     for quantity in DoseQuantity.all { read(quantity, from: contents[quantity.code] ?? []) }
     let hasDose = DoseQuantity.all.contains { $0.totalCode != nil && doses[$0.attribute] != nil }
     // The standard asks for no dose of a localizer.

@@ -25,10 +25,13 @@ struct DoseReport {
     }
     let (contentDate, contentTime, modelName): (DICOMTag, DICOMTag, DICOMTag) = (0x0008_0023, 0x0008_0033, 0x0008_1090)
     contents = instance.contents(closed: Self.eventCodes)
-    common = DoseEvent(reportUID: joined(.sopInstanceUID), reportedAt: joined(contentDate, contentTime))
+    common = DoseEvent(
+      reportUID: joined(.sopInstanceUID), reportedAt: joined(contentDate, contentTime),
+      offset: instance.label(.timezoneOffsetFromUTC))
     let device = joined(.manufacturer, modelName, .stationName, by: " ")
     common.labels["device"] = device.isEmpty ? nil : device
-    common.start(at: DeviceTime(contents["113809"]?.first?.dateTimeValue) ?? DeviceTime(joined(.studyDate, .studyTime)))
+    let start = DeviceTime(contents["113809"]?.first?.dateTimeValue, offset: common.offset)
+    common.start(at: start ?? DeviceTime(studyOf: instance))
   }
 
   /// Ends with an entry of the kind `REPORT` if the events do not tell the whole report.

@@ -7,7 +7,10 @@ extension ChartChange {
     guard let time: HL7Time = HL7Time(text, in: zone) else {
       throw value.fault(.dataType, "expected a valid date or time in the form YYYYMMDD[HHMM[SS]][+HHMM]")
     }
-    return time
+    // A day without a time is that same day at the site, wherever the sender is.
+    let digits = text.prefix(while: \.isNumber)
+    guard let site = rules.siteZone, digits.count <= 8 else { return time }
+    return HL7Time(String(digits), in: site)
   }
 
   func timeChange(_ value: HL7Value) throws -> String? { value.isNull ? "" : try moment(value)?.iso }

@@ -40,7 +40,7 @@ final class ChartChange {
     (self.envelope, self.rules, self.set, self.bucket) = (envelope, rules, set, bucket)
     message = try HL7Message(envelope.bytes, characterSet: rules.characterSet).translating(rules.codes)
     (type, event) = try Self.kind(of: message)
-    zone = rules.zone ?? message["MSH"][7][1].text.flatMap { HL7Zone(offsetOf: $0) } ?? .utc
+    zone = rules.zone(sentAt: message["MSH"][7][1].text ?? "") ?? .utc
     if let mode = message["MSH"][11][1].text, !rules.processingIDs.contains(mode.uppercased()) {
       throw message["MSH"][11].fault(
         .unsupportedProcessing, "this processing id is not allowed; see the setting processingIds")
@@ -111,7 +111,7 @@ final class ChartChange {
     guard stated.ms <= time.ms + RecordLimits.futureMsMax else {
       return warn("\(field.place): the time is in the future; the time of arrival counts")
     }
-    let hasZone: Bool = rules.zone != nil || HL7Zone(offsetOf: message["MSH"][7][1].text ?? "") != nil
+    let hasZone: Bool = rules.zone(sentAt: message["MSH"][7][1].text ?? "") != nil
     if !hasZone, stated.ms > time.ms + RecordLimits.clockErrorMsMax {
       warn("\(field.place): the time is in the future as UTC; set timeZone for this sender")
     } else if !hasZone, RecordLimits.westernLagMs.contains(time.ms - stated.ms) {

@@ -83,7 +83,7 @@ extension ExaminationSchema {
   package var modality: TextAttribute { Attribute("modality") }
   package var procedureCode: TextAttribute { Attribute("procedureCode") }
   package var procedureDescription: TextAttribute { Attribute("procedureDescription") }
-  /// The day of the examination, by the sender's calendar.
+  /// The day of the examination, by the site's calendar, or else the sender's.
   package var serviceDate: TextAttribute { Attribute("serviceDate") }
 }
 

@@ -66,9 +66,9 @@ extension ChartChange {
     order.notes = (notes + [OrderNote([\.at: time.iso, \.text: text])]).sorted { $0.at ?? "" < $1.at ?? "" }
   }
 
-  /// By the sender's calendar.
+  /// By the site's calendar, or else the sender's.
   func day(_ value: HL7Value) throws -> String? {
-    try moment(value)?.day(in: rules.zone ?? HL7Zone(offsetOf: value[1, 1].text ?? "") ?? zone)
+    try moment(value)?.day(in: rules.siteZone ?? rules.zone ?? HL7Zone(offsetOf: value[1, 1].text ?? "") ?? zone)
   }
 
   /// The day of a value that has no time. A reader in another zone must see that same day.

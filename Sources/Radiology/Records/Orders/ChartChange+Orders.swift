@@ -136,7 +136,7 @@ extension ChartChange {
     let stated: HL7Time = try moment(fields.group["ORC"][9]) ?? time
     var moment: HL7Time = stated.iso > order.statusAt ?? "" ? stated : time
     if wanted == .completed, present != wanted {
-      order.serviceDate = moment.day(in: zone)
+      order.serviceDate = moment.day(in: rules.siteZone ?? zone)
       // In an order, OBR-7 alone is often the time that was asked for.
       if request.hasReport || order.isNew || !fields.request[8].isEmpty {
         moment = try dateExamination(order, fields) ?? moment

@@ -4,8 +4,10 @@ package import HL7
 package struct SenderRules: Sendable {
   /// Overrides MSH-18.
   package var characterSet: HL7CharacterSet?
-  /// For times without an offset. Nil: the offset of MSH-7, or else UTC.
+  /// For times without an offset.
   package var zone: HL7Zone?
+  /// Its calendar gives a moment its day. Nil: the sender's does.
+  package var siteZone: HL7Zone?
   /// The assigning authority of the record number. Identifiers without an authority count as its own.
   package var authority: String?
   /// The identifier type of the record number.
@@ -31,6 +33,14 @@ package struct SenderRules: Sendable {
   /// Earlier releases did not support these events. A site that names one keeps skipping it.
   func skipsByName(_ envelope: MessageEnvelope) -> Bool {
     ["ADT^A45", "ADT^A60"].contains(envelope.event) && skipped.contains(envelope.event)
+  }
+
+  /// For the times without an offset in a message with this MSH-7. Nil if nothing tells it.
+  ///
+  /// The offset of MSH-7 counts before the site's zone. If the two agree, the zone is better: an appointment may lie
+  /// beyond a change of the clocks.
+  func zone(sentAt stamp: String) -> HL7Zone? {
+    zone ?? (siteZone?.agrees(with: stamp) == true ? siteZone : HL7Zone(offsetOf: stamp) ?? siteZone)
   }
 
   /// Whether the message is acknowledged although it has this fault.

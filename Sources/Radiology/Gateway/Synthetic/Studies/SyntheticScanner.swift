@@ -3,6 +3,7 @@ internal import ImageKit
 internal import OS
 package import ObjectStores
 internal import Synchronization
+package import TimeZones
 
 /// Has `gantry-dicom` build made-up files, and stores them by STOW-RS.
 package final class SyntheticScanner: Sendable {
@@ -15,20 +16,24 @@ package final class SyntheticScanner: Sendable {
   private static let fileBytesMax = 1 << 20
 
   package let client: S3Client
+  private let zone: TimeZoneRules
   private let maker = Mutex<DICOMProcess?>(nil)
 
-  package init(_ client: S3Client) throws {
+  package init(_ client: S3Client, zone: TimeZoneRules? = nil) throws {
     _ = try DICOMProgram.path()
     self.client = client
+    self.zone = zone ?? .utc
   }
 
   /// - Parameter authorities: a PEM file; nil: the usual ones.
-  package convenience init(endpoint: String, region: String, authorities: String?) throws {
+  package convenience init(endpoint: String, region: String, authorities: String?, zone: TimeZoneRules?) throws {
     let http = authorities.map { HTTPClient(authorities: $0) } ?? HTTPClient()
-    try self.init(S3Client(endpoint: endpoint, region: region, signingName: Self.signingName, http: http))
+    try self.init(S3Client(endpoint: endpoint, region: region, signingName: Self.signingName, http: http), zone: zone)
   }
 
   package func send(_ study: SyntheticStudy) async throws {
+    var study = study
+    study.zone = zone
     for instance in study.instances { try await send(instance) }
   }
 

@@ -1,5 +1,6 @@
 internal import Digests
 internal import HL7
+internal import TimeZones
 
 /// The description of one made-up DICOM file.
 package struct SyntheticInstance: Sendable {
@@ -22,6 +23,8 @@ package struct SyntheticStudy: Sendable {
   let person: SyntheticVisit.Person
   let procedure: SyntheticProcedure
   let timeMs: Int
+  /// Of the scanner's clock.
+  var zone = TimeZoneRules.utc
 
   package var uid: String { uid(of: "study") }
   /// False if the accession number was mistyped at the scanner.
@@ -42,8 +45,8 @@ package struct SyntheticStudy: Sendable {
     return images + [doseReport()].compactMap(\.self)
   }
 
-  /// `20260301083000`, in UTC.
-  var stamp: Substring { HL7Time(ms: timeMs).stamp.prefix(14) }
+  /// `20260301083000`, on the scanner's clock.
+  var stamp: String { HL7Time(ms: timeMs).digits(in: HL7Zone(zone)) }
   private var isSliced: Bool { ["CT", "MR"].contains(procedure.modality) }
 
   /// A UUID of version 8 as a UID (PS3.5 B.2).
@@ -61,13 +64,14 @@ package struct SyntheticStudy: Sendable {
     let times = ["Study", "Series", "Content"].flatMap {
       ["\($0)Date=\(stamp.prefix(8))", "\($0)Time=\(stamp.suffix(6))"]
     }
+    let offset = TimeZoneRules.text(ofOffset: zone.offset(at: timeMs / 1_000))
     let common = [
       "SpecificCharacterSet=ISO_IR 192", "SOPClassUID=1.2.840.10008.5.1.4.1.1.\(storageClass)",
       "SOPInstanceUID=\(instanceUID)", "SeriesInstanceUID=\(seriesUID)", "StudyInstanceUID=\(uid)",
       "InstanceNumber=\(number)", "SeriesNumber=\(series)", "StudyID=1", "AccessionNumber=\(accession)",
       "PatientID=\(recordNumber)", "IssuerOfPatientID=SYNTHETIC", "PatientName=\(person.name)",
       "PatientBirthDate=\(person.born)", "PatientSex=\(person.sex)", "ReferringPhysicianName=Example-Heron^^^Dr.",
-      "StudyDescription=\(procedure.text) (made up)", "TimezoneOffsetFromUTC=+0000", "Manufacturer=Gantry",
+      "StudyDescription=\(procedure.text) (made up)", "TimezoneOffsetFromUTC=\(offset)", "Manufacturer=Gantry",
       "ManufacturerModelName=Synthetic day", "StationName=SYNTHETIC-\(procedure.modality)",
     ]
     return SyntheticInstance(uid: instanceUID, seriesUID: seriesUID, attributes: common + times + own, pixels: pixels)
