@@ -49,7 +49,7 @@ struct DICOMwebTarget {
     }
     var allowed: [(place: SeriesPlace, identity: StudyIdentity?)] = []
     for row in rows {
-      let identity = try study?.identity(of: row)
+      let identity = try await images.identity(of: row, in: study)
       let patient = try identity.coerced(row.attributes())
       try await call.require(
         access.to(action, datastore: datastore, imageSet: row.value.place.imageSet, patient: patient))

@@ -32,11 +32,9 @@ package struct ShownStudy: Sendable {
     return try sent.agrees(with: series.attributes())
   }
 
-  /// Nil for a held series, which keeps what was sent, and for a copy that an update has given another patient.
+  /// Nil for a held series, which keeps what was sent.
   package func identity(of series: SeriesRow) throws -> StudyIdentity? {
-    let place = series.value.place
-    if !place.isPrimary, DICOMTag.ofPatient.contains(where: { place.edits?.elements[$0] != nil }) { return nil }
-    return try identity != nil && includes(series) ? identity : nil
+    try identity != nil && includes(series) ? identity : nil
   }
 }
 
@@ -48,7 +46,18 @@ extension Images {
   }
 
   package func identity(of series: SeriesRow) async throws -> StudyIdentity? {
-    try await shownStudy(at: series.value.place.study)?.identity(of: series)
+    try await identity(of: series, in: shownStudy(at: series.value.place.study))
+  }
+
+  /// A copy follows the series that it was made from, unless an update has given it another patient.
+  package func identity(of series: SeriesRow, in study: ShownStudy?) async throws -> StudyIdentity? {
+    let place = series.value.place
+    if place.isPrimary { return try study?.identity(of: series) }
+    if DICOMTag.ofPatient.contains(where: { place.edits?.elements[$0] != nil }) { return nil }
+    guard let source = try await index.series(place.uid, of: place.study),
+      try source.attributes().agrees(with: series.uneditedAttributes())
+    else { return try study?.identity(of: series) }
+    return try study?.identity(of: source)
   }
 
   package func presentAttributes(of series: SeriesRow) async throws -> DICOMSet {
