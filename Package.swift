@@ -295,7 +295,8 @@ let package = Package(
     target(
       "Radiology/Board",
       uses: [
-        "Bytes", "CBoardPage", "Cache", "Client", "DepartmentKit", "Digests", "EmbeddedFiles", "Environment",
+        "Bytes", "CBoardPage", "Cache", "Client", "DepartmentKit", "Digests", "DocumentKit", "EmbeddedFiles",
+        "Environment",
         "HTTPServer", "Items", "OS", "ObjectStores", "PostgreSQL", "Records", "ServiceKit", "Settings", "Sink",
         "Streams", "System", "TLS", "Tables", "Telemetry", "TimeZones", logging,
       ]),
@@ -365,7 +366,7 @@ let package = Package(
       uses: [
         "Admin", "AuditFiles", "Bytes", "Ciphers", "Client", "Digests", "DocumentKit", "Environment", "Items",
         "KeyRings", "Losses", "OS", "ObjectStores", "PostgreSQL", "Restoring", "SampleData", "ServiceKit", "Settings",
-        "Sink", "Supervisor", "Topology",
+        "Sink", "Streams", "Supervisor", "Topology",
       ], with: unoptimised),
     target("Operating/Copying", uses: ["Bytes", "Client", "Items", "Losses", "OS", "Streams", logging]),
     .target(

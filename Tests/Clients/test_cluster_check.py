@@ -7,9 +7,11 @@ import time
 import pytest
 from clusters import attempt, gantry, running_cluster
 from fhir_service import postgres_of
+from hl7_department import message, pid
 from imaging_service import rejection, series, stow
 from postgres import psql
 from signed_cluster import read_key
+from test_board import LOGINS
 from test_fhir_cluster import GuardedServer, large_patient
 from test_filing import Chart, Site, ed, pdf, tx
 from test_imaging_orders import study
@@ -29,8 +31,13 @@ audit: required
 encryption: generated
 tables:
   - TableName: ris-patient-tracking
-    AttributeDefinitions: [{AttributeName: PK, AttributeType: S}, {AttributeName: SK, AttributeType: S}]
+    AttributeDefinitions: [{AttributeName: PK, AttributeType: S}, {AttributeName: SK, AttributeType: S},
+                           {AttributeName: GSI1PK, AttributeType: S}, {AttributeName: GSI1SK, AttributeType: S}]
     KeySchema: [{AttributeName: PK, KeyType: HASH}, {AttributeName: SK, KeyType: RANGE}]
+    GlobalSecondaryIndexes:
+      - IndexName: worklists
+        KeySchema: [{AttributeName: GSI1PK, KeyType: HASH}, {AttributeName: GSI1SK, KeyType: RANGE}]
+        Projection: {ProjectionType: KEYS_ONLY}
     StreamSpecification: {StreamEnabled: true, StreamViewType: NEW_AND_OLD_IMAGES}
     PointInTimeRecoverySpecification: {PointInTimeRecoveryEnabled: true}
 sink: {table: ris-patient-tracking, mapping: ris}
@@ -40,6 +47,7 @@ filing: {table: ris-patient-tracking}
 imaging: {}
 fhir: {}
 """
+BOARD = "board: {table: ris-patient-tracking, logins: logins.yaml}"
 
 
 def findings(report):
@@ -105,7 +113,10 @@ class CheckedSite(Site):
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
-    with running_cluster(tmp_path_factory.mktemp("check"), REGION + DEPARTMENT) as cluster:
+    folder = tmp_path_factory.mktemp("check")
+    (folder / "logins.yaml").touch(0o600)
+    (folder / "logins.yaml").write_text(LOGINS)
+    with running_cluster(folder, REGION + DEPARTMENT + BOARD) as cluster:
         yield CheckedSite(cluster)
 
 
@@ -153,6 +164,31 @@ def test_copies_indexes_and_the_mirror_are_remade(site):
     assert repaired.pop("documents") and repaired == {"fhir": 2, "mirror": 1}
     assert site.fhir.get(f"Patient/{large['id']}") == large
     site.check()
+
+
+def test_each_store_that_missed_a_new_name_is_found(site):
+    chart = site.reported()
+    (printed,) = chart.documents("REPORT")
+    (instance,) = series(**study(chart.mrn))
+    site.scan([instance])
+    eventually(lambda: site.studies(chart), [("available", 1)])
+    with site.stopped("filing"), site.stopped("imaging"), site.stopped("fhir"), site.stopped("sink"):
+        assert site.send(message("ADT^A31", pid(chart.mrn, "Married^Ada||19700102|F"), at="1200")) == "AA"
+        found = findings(site.check("--wait", 1, status=99))
+    names = {"filing": f"{chart.key} {printed['SK']}", "images": instance.StudyInstanceUID, "fhir": chart.key}
+    assert [each for each in found if each[0] != "mirror"] == [(store, "differs", name) for store, name in names.items()]
+    assert any(store == "mirror" and chart.key in name for store, _, name in found)
+    site.check()
+    assert "Married" in site.text(printed)
+
+
+def test_an_order_that_the_board_would_miss_is_found(site):
+    (waiting,), (read,) = Chart(site).items("ORDER"), site.reported().items("ORDER")
+    for order in waiting, read:
+        site.table.update_item(Key={"PK": order["PK"], "SK": order["SK"]}, UpdateExpression="REMOVE GSI1PK, reportedAt")
+    found = findings(site.check("--wait", 1, status=99))
+    assert [each for each in found if each[0] == "board"] == [("board", "refused", f"{waiting['PK']} {waiting['SK']}")]
+    site.table.put_item(Item=waiting)
 
 
 @long

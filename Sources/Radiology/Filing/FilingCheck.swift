@@ -8,6 +8,7 @@ package struct FilingCheck {
   private struct Suspect {
     let partition: String
     let sort: String
+    var isOutdated = false
   }
 
   private let table: RecordTable
@@ -37,8 +38,11 @@ package struct FilingCheck {
       lost = try await check.lasting(lost) { try await look(at: $0, requestsPDF: true) }
       check.result.repaired = count - lost.count
     }
-    let detail = "the report lacks its PDF" + (check.repairs ? ", and filing has not written it; see its log" : "")
-    for pdf in lost { check.add(.differs, "\(pdf.partition) \(pdf.sort)", detail) }
+    let advice = check.repairs ? ", and filing has not written it; see its log" : ""
+    for pdf in lost {
+      let detail = pdf.isOutdated ? "the chart calls for a new PDF" : "the report lacks its PDF"
+      check.add(.differs, "\(pdf.partition) \(pdf.sort)", detail + advice)
+    }
   }
 
   /// Filing writes a PDF after its report, and before its item. So only a lost one is surely not on its way.
@@ -50,8 +54,11 @@ package struct FilingCheck {
       let item = chart.documents[sort]
       let state = try await state(of: item)
       if state == .expired { check.result.expired += 1 }
-      guard state.isWrong else { continue }
-      if let item, !chart.printable.contains(sort) {
+      if !state.isWrong {
+        if chart.outdated.contains(sort) {
+          unfinished.append(Suspect(partition: partition, sort: sort, isOutdated: true))
+        }
+      } else if let item, !chart.printable.contains(sort) {
         check.add(.missing, "\(partition) \(sort)", Self.advice(for: item, of: chart.profile))
       } else if state == .lost {
         lost.append(suspect)
@@ -66,7 +73,7 @@ package struct FilingCheck {
     guard chart.printable.contains(pdf.sort) else { return nil }
     let item = chart.documents[pdf.sort]
     if item?.sheetDigest == FiledChart.lostDigest { return pdf }
-    guard try await state(of: item).isWrong else { return nil }
+    if !chart.outdated.contains(pdf.sort), try await !state(of: item).isWrong { return nil }
     if requestsPDF { try await chart.requestPDF(pdf.sort) }
     return pdf
   }

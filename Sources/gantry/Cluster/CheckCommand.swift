@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Board
 internal import Lifecycle
 internal import OS
 
@@ -6,8 +7,8 @@ struct CheckCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "check", abstract: "Compares the stores with each other, and names what is missing.",
     discussion: """
-      Compares documents, charts, images, FHIR and the mirror while the cluster serves. It reads every file, and lists \
-      the studies and attachments to send again. Without --repair it changes nothing.
+      Compares documents, charts, images, FHIR, the mirror and the board while the cluster serves. It reads every file, \
+      and lists the studies and attachments to send again. Without --repair it changes nothing.
       Exits with 99 if the stores still disagree, and with 1 if one could not be checked.
       Examples:
         gantry cluster check
@@ -25,7 +26,8 @@ struct CheckCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let report = try await ClusterCheck(options.folder(), repairs: repair, waitSeconds: wait).run()
+    let check = try ClusterCheck(options.folder(), repairs: repair, waitSeconds: wait)
+    let report = await check.run { try await BoardCheck(BoardSettings(path: $0), at: $1, $2).run() }
     Terminal.print(options.json ? JSONCoding.encode(report) : report.text)
     if let failure = report.failure { throw failure }
   }

@@ -1,7 +1,7 @@
 /// What `gantry cluster check` has found in one store. This is a part of its JSON.
 package struct CheckedStore: Codable, Sendable {
   package enum Name: String, Codable, Sendable {
-    case documents, filing, images, fhir, mirror
+    case documents, filing, images, fhir, mirror, board
 
     /// What ``CheckedStore/checked`` counts.
     package var unit: String {
@@ -11,6 +11,7 @@ package struct CheckedStore: Codable, Sendable {
       case .images: "instances"
       case .fhir: "writes and charts"
       case .mirror: "items"
+      case .board: "orders"
       }
     }
   }

@@ -13,6 +13,8 @@ package struct FiledChart {
   package private(set) var documents: [String: ChartDocument] = [:]
   /// The sort keys of the PDFs that filing can write.
   package private(set) var printable: Set<String> = []
+  /// Those of them that show another patient, status or notice than the chart has now.
+  package private(set) var outdated: Set<String> = []
 
   package init(_ partition: String, in table: RecordTable) async throws {
     var items: [RecordItem] = []
@@ -21,9 +23,16 @@ package struct FiledChart {
     profile = items.first { $0.key.sort == RecordKey.profileSort }.map { Patient($0) }
     for document in items.all(ChartDocument.self) { documents[document.key.sort] = document }
     guard profile?.mergedInto == nil else { return }
+    let patient = profile ?? Patient(RecordItem(RecordKey(partition, RecordKey.profileSort), stored: nil))
     for report in items.all(Report.self) {
-      let texts = SignedReport.history(of: report, versions: items.versions(of: report))
-      printable.formUnion(texts.map { $0.documentSort(report: report.id) })
+      let current = SignedReport(report)?.documentSort(report: report.id)
+      for text in SignedReport.history(of: report, versions: items.versions(of: report)) {
+        let sort = text.documentSort(report: report.id)
+        printable.insert(sort)
+        guard let pdf = documents[sort], let status = pdf.documentStatus else { continue }
+        let sheet = items.sheet(text, of: report, for: patient, number: pdf.versionNumber, status: status)
+        if (status == .current) != (sort == current) || pdf.sheetDigest != sheet.digest { outdated.insert(sort) }
+      }
     }
   }
 
@@ -51,4 +60,13 @@ extension [RecordItem] {
   }
 
   func versions(of report: Report) -> [VersionItem] { map { VersionItem($0) }.filter { $0.versionOf == report.id } }
+
+  func sheet(_ text: SignedReport, of report: Report, for patient: Patient, number: Int, status: DocumentStatus)
+    -> ReportSheet
+  {
+    let orderID = report.orderId ?? ""
+    return ReportSheet(
+      text: text, number: number, status: status, patient: patient, report: report,
+      order: all(Order.self).first { $0.id == orderID }, study: all(Study.self).first { $0.orderId == orderID })
+  }
 }

@@ -57,16 +57,12 @@ package struct ReportFiler: Sendable {
       try await commit(pdf, beside: [patient.item, report.item])
       filed[place] = ChartDocument(try await table.get(pdf.key))
     }
-    let orderID = report.orderId ?? ""
-    let order = chart.all(Order.self).first { $0.id == orderID }
-    let study = chart.all(Study.self).first { $0.orderId == orderID }
     for text in SignedReport.history(of: report, versions: chart.versions(of: report)) {
       let pdf = filed.first { $0.key == key(text) } ?? ChartDocument(RecordItem(key(text), stored: nil))
       if pdf.isBlank { filed.append(pdf) }
-      let sheet = ReportSheet(
-        text: text, number: pdf.isBlank ? filed.count : pdf.versionNumber,
-        status: pdf.key == current ? .current : pdf.documentStatus ?? outdated, patient: patient, report: report,
-        order: order, study: study)
+      let sheet = chart.sheet(
+        text, of: report, for: patient, number: pdf.isBlank ? filed.count : pdf.versionNumber,
+        status: pdf.key == current ? .current : pdf.documentStatus ?? outdated)
       if asksBucket, pdf.bucket == bucket.name, let object = pdf.objectKey, try await bucket.hasLost(object) {
         pdf.sheetDigest = FiledChart.lostDigest
       }
