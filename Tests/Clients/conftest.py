@@ -21,7 +21,7 @@ gc.set_threshold(50_000)
 
 # Files that take long, the longest first.
 LONGEST = """
-    plugin whole_system drills members copy board losses explore backups users whole_restore manual fhir_codes imaging_orders limits
+    plugin whole_system patient_model drills members copy board losses explore backups users whole_restore manual fhir_codes imaging_orders limits
     cluster_restore cache tls dicom_files local lost_region imaging_dose imports monitoring operator_page stream_gaps
     upkeep triggers load_requests transactions streams load
 """.split()

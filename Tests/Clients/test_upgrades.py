@@ -4,6 +4,8 @@ import os
 
 import pytest
 from clusters import BINARY
+from patient_model.sequence import Sequence
+from patient_model.site import Site
 from releases import Release, key
 from waiting import eventually
 
@@ -55,3 +57,27 @@ def test_items_indexes_and_streams_of_an_earlier_release_open(tmp_path, ending):
         eventually(lambda: today.run("status")["healthy"])
     finally:
         today.run("down", "--wipe")
+
+
+def test_radiology_opens_whole_and_its_merges_become_right(tmp_path):
+    with Site(os.path.abspath(EARLIER), tmp_path) as earlier:
+        sequence = Sequence(earlier, seed=1)
+        sequence.admit(5)
+        for patient in sequence.model.patients:
+            sequence.play("note", patient)
+            sequence.play("order", patient)
+            sequence.play("scan", sequence.model.exams[-1])
+            sequence.await_images(patient)
+            sequence.play("report")
+        # The survivor of the first merge is merged in turn.
+        first, second, third, *_ = sequence.model.patients
+        for step in ["pay"], ["correct"], ["order"], ["merge", first, second], ["merge", second, third], ["rename"]:
+            sequence.play(*step)
+        sequence.stores.compare(["sql", "pdfs", "board"])
+
+    with Site(BINARY, tmp_path) as today:
+        sequence.site = sequence.stores.site = today
+        sequence.stores.compare()
+        today.check()
+        sequence.go_on(40)
+        today.check()

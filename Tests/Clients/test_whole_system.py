@@ -3,20 +3,15 @@
 GANTRY_SYSTEM_SEEDS chooses other seeds, such as 7,12 or 1..50. A seed fixes protections and events, but not their timing.
 """
 
-import os
 from random import Random
 
 import pytest
+from seeds import seeds
 from whole_system.machine import Machine, Protections
 from whole_system.run import Run, draw_events
 
 
-def seeds():
-    ranges = [part.split("..") for part in os.environ.get("GANTRY_SYSTEM_SEEDS", "1,2").split(",")]
-    return [seed for ends in ranges for seed in range(int(ends[0]), int(ends[-1]) + 1)]
-
-
-@pytest.mark.parametrize("seed", seeds())
+@pytest.mark.parametrize("seed", seeds("GANTRY_SYSTEM_SEEDS", "1,2"))
 def test_what_was_backed_up_survives(tmp_path, seed):
     random = Random(seed)
     protections = Protections.draw(random)

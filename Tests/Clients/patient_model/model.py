@@ -1,0 +1,172 @@
+"""What a department knows of a few patients, and the facts that each store must show of them."""
+
+from dataclasses import dataclass, field
+
+PRICE = 120
+
+
+@dataclass(eq=False)
+class Patient:
+    mrn: str
+    name: str
+    born: str
+    # Gantry chooses it.
+    id: str = ""
+    survivor: "Patient | None" = None
+    is_erased: bool = False
+    allergies: set[str] = field(default_factory=set)
+    # The ids of resources that a FHIR client has stored.
+    notes: set[str] = field(default_factory=set)
+
+
+@dataclass(eq=False)
+class Exam:
+    accession: str
+    patient: Patient
+    visit: str | None
+    code: str
+    study: str
+    status: str = "PENDING"
+    series: int = 0
+    # The signed versions of its report.
+    texts: list[str] = field(default_factory=list)
+
+    @property
+    def report(self):
+        return ["FINAL", "AMENDED"][len(self.texts) > 1] if self.texts else None
+
+    @property
+    def text(self):
+        """A withdrawn report keeps its status, but has no text."""
+        return self.texts[-1] if self.status == "COMPLETED" else None
+
+
+@dataclass(eq=False)
+class Charge:
+    exam: Exam
+    patient: Patient
+    code: str
+    amount: int = PRICE
+    status: str = "PENDING"
+    # A credit and the charge that it undoes.
+    is_settled: bool = False
+
+
+class Model:
+    def __init__(self):
+        self.patients, self.exams, self.charges = [], [], []
+        # The ledger keeps who the patient was when an order ended.
+        self.endings = []
+
+    @property
+    def active(self):
+        return [each for each in self.patients if not each.survivor and not each.is_erased]
+
+    @property
+    def kept(self):
+        return [exam for exam in self.exams if not exam.patient.is_erased]
+
+    def owed(self, exam):
+        return next((each for each in self.charges if each.exam is exam and not each.is_settled), None)
+
+    def scan(self, exam):
+        exam.series += 1
+        if exam.status == "PENDING":
+            exam.status = "IN_PROGRESS"
+
+    def report(self, exam, text, code):
+        if not exam.texts:
+            self.end(exam, "COMPLETED")
+            self.charges.append(Charge(exam, exam.patient, code))
+        exam.texts.append(text)
+        exam.code = code
+        if self.owed(exam).status == "PENDING":
+            self.owed(exam).code = code
+
+    def cancel(self, exam):
+        self.end(exam, "CANCELLED")
+        self.credit(self.owed(exam))
+
+    def end(self, exam, status):
+        exam.status = status
+        self.endings.append((exam.patient.mrn, status))
+
+    def credit(self, charge):
+        charge.is_settled = True
+        self.charges.append(Charge(charge.exam, charge.patient, charge.code, -charge.amount, is_settled=True))
+
+    def move(self, exam, patient):
+        bill = [each for each in self.charges if each.exam is exam and each.patient is exam.patient]
+        exam.patient = patient
+        if all(each.status == "PENDING" for each in bill):
+            for each in bill:
+                each.patient = patient
+        elif charge := self.owed(exam):
+            self.credit(charge)
+            self.charges.append(Charge(exam, patient, charge.code))
+
+    def merge(self, prior, survivor):
+        for each in self.exams + self.charges:
+            if each.patient is prior:
+                each.patient = survivor
+        survivor.allergies |= prior.allergies
+        survivor.notes |= prior.notes
+        prior.survivor = survivor
+
+    def erase(self, patient):
+        patient.is_erased = True
+        for prior in self.patients:
+            if prior.survivor is patient:
+                self.erase(prior)
+
+    def board(self):
+        for exam in self.kept:
+            yield "card", exam.patient.mrn, exam.patient.name, exam.accession, exam.code, exam.status, exam.report, exam.series
+            yield "found order", exam.patient.mrn, exam.accession, exam.code, exam.status
+        for patient in self.active:
+            yield "found", patient.mrn, patient.name
+            yield from (("allergy", patient.mrn, each) for each in patient.allergies)
+
+    def sql(self):
+        yield from (("patient", each.mrn, each.name) for each in self.active)
+        yield from (("merged", each.mrn, each.survivor.mrn) for each in self.patients if each.survivor and not each.is_erased)
+        for exam in self.kept:
+            yield "order", exam.patient.mrn, exam.code, exam.status
+            if exam.series:
+                yield "study", exam.patient.mrn, exam.code, exam.series
+            if exam.report:
+                yield "report", exam.patient.mrn, exam.code, exam.report, exam.text
+        # Bill and ledger outlast an erasure.
+        yield from (("bill", each.patient.mrn, each.code, each.amount, each.status) for each in self.charges)
+        yield from (("ledger", *each) for each in self.endings)
+
+    def pdfs(self):
+        for exam in self.kept:
+            yield from ((exam.patient.mrn, exam.accession, text, "SUPERSEDED") for text in exam.texts[:-1])
+            if exam.status == "CANCELLED":
+                yield exam.patient.mrn, exam.accession, exam.texts[-1], "WITHDRAWN"
+            elif exam.report:
+                yield exam.patient.mrn, exam.accession, exam.text, exam.patient.name, exam.code
+
+    def fhir(self):
+        statuses = {"COMPLETED": "completed", "CANCELLED": "revoked"}
+        for patient in self.active:
+            yield patient.mrn, "Patient", patient.name
+            yield from ((patient.mrn, "AllergyIntolerance", each) for each in patient.allergies)
+            yield from ((patient.mrn, "Condition", each) for each in patient.notes)
+        yield from ((each.mrn, "replaced") for each in self.patients if each.survivor and not each.is_erased)
+        for exam in self.kept:
+            mrn = exam.patient.mrn
+            yield mrn, "ServiceRequest", exam.accession, exam.code, statuses.get(exam.status, "active")
+            if exam.series:
+                yield mrn, "ImagingStudy", exam.accession, exam.series
+            if exam.report:
+                status = exam.report.lower() if exam.text else "entered-in-error"
+                yield mrn, "DiagnosticReport", exam.accession, exam.code, status, exam.text
+
+    def dicomweb(self):
+        for exam in self.kept:
+            person = exam.patient.mrn, exam.patient.name, exam.patient.born
+            if exam.series:
+                yield "found", exam.patient.mrn, exam.accession, *person, exam.series
+            yield from [("instance", exam.accession, *person)] * exam.series

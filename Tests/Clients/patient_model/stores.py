@@ -1,0 +1,147 @@
+"""Reads the facts that each store shows of a model's patients, in the forms of model.py."""
+
+import collections
+import re
+
+from test_filing import poppler
+from waiting import until
+
+# By the kind of fact. `own` has the model's ids and numbers.
+QUERIES = {
+    "patient": "SELECT number, last_name FROM own JOIN patient USING (patient_id) WHERE patient_id NOT IN (SELECT patient_id FROM patient_merge)",
+    "merged": "SELECT number, mrn FROM own JOIN patient_merge USING (patient_id) JOIN patient p ON p.patient_id = merged_into",
+    "order": "SELECT number, procedure_code, order_status FROM own JOIN radiology_order USING (patient_id)",
+    "study": """SELECT number, procedure_code, series_count FROM own JOIN imaging_match USING (patient_id)
+        JOIN radiology_order USING (order_id) JOIN imaging_study USING (study_id)""",
+    "report": """SELECT number, procedure_code, report_status, impression_text FROM own JOIN radiology_order USING (patient_id)
+        JOIN radiology_report USING (order_id)""",
+    "bill": "SELECT number, procedure_code, charge_amount::int, payment_status FROM own JOIN billing_ledger USING (patient_id)",
+    "ledger": "SELECT number, new_status FROM own JOIN billing_ledger_audit USING (patient_id) WHERE new_status <> 'IN_PROGRESS'",
+}
+
+
+class Stores:
+    def __init__(self, site, model):
+        self.site = site
+        self.model = model
+        self.version = 0
+        self.cards = {}
+
+    def compare(self, names=("sql", "pdfs", "fhir", "dicomweb", "board"), seconds=60):
+        for name in names:
+            expected = collections.Counter(getattr(self.model, name)())
+
+            def difference(name=name, expected=expected):
+                shown = collections.Counter(getattr(self, name)())
+                return shown != expected and f"{name} lacks {list(expected - shown)} and has {list(shown - expected)}"
+
+            until(difference, seconds, accepts=lambda found: not found)
+
+    def watch(self):
+        """As an open page does. It also fills the board's cache."""
+        answer = until(lambda: self.post("changes", after=self.version), accepts=lambda found: "state" in found)
+        self.version = answer["state"]["version"]
+        if answer["state"]["whole"]:
+            self.cards.clear()
+        for gone in answer["state"]["gone"]:
+            self.cards.pop(gone, None)
+        self.cards |= {each["id"]: each for each in answer["patients"]}
+        return [found for each in self.model.patients if (found := self.post("patient", id=each.id))]
+
+    def post(self, path, **body):
+        return self.site.call("board", "POST", path, json=body)
+
+    def board(self):
+        for found in self.watch():
+            if "mergedInto" not in found:
+                yield "found", found["mrn"], found["lastName"]
+            for order in found["orders"]:
+                yield "found order", found["mrn"], order["accessionNumber"], order["procedureCode"], order["orderStatus"]
+        for patient in self.model.patients:
+            card = self.cards.get(patient.id, {})
+            for order in card.get("orders", []):
+                facts = [order.get(name) for name in ("accessionNumber", "procedureCode", "orderStatus", "reportStatus")]
+                yield "card", card["mrn"], card["lastName"], *facts, order.get("images", {}).get("seriesCount", 0)
+            if not patient.survivor:
+                for allergy in self.post("timeline", id=patient.id).get("allergies", []):
+                    yield "allergy", patient.mrn, allergy["name"]
+
+    def sql(self):
+        own = "WITH own (patient_id, number) AS (SELECT * FROM unnest(CAST(:ids AS text[]), CAST(:numbers AS text[])))"
+        rows = " UNION ALL ".join(f"SELECT '{kind}', to_json(q) FROM ({query}) q" for kind, query in QUERIES.items())
+        patients = self.model.patients
+        for kind, row in self.site.sql(f"{own} {rows}", ids=[each.id for each in patients], numbers=[each.mrn for each in patients]):
+            _, first, *_ = row.values()
+            # An erasure leaves blank rows for the bill to refer to.
+            if kind not in ("patient", "order") or not first.startswith("erased-"):
+                yield kind, *row.values()
+
+    def pdfs(self):
+        """Reads the whole bucket, so it also finds a file that no chart lists."""
+        accessions = {exam.accession for exam in self.model.exams}
+        for each in self.site.s3.get_paginator("list_objects_v2").paginate(Bucket="ris-documents").search("Contents || `[]`"):
+            text = self.pdf_text(each["Key"], each["ETag"])
+            facts = dict(re.findall(r"^([\w ]+): ([^·\n]*)$", text, re.MULTILINE))
+            if facts.get("Accession") in accessions:
+                status = facts["Status"].split(",")[0]
+                current = facts["Patient"].split(",")[0], facts["Procedure"].split(", ")[-1]
+                impression = re.search(r"^Impression\n(.*)", text, re.MULTILINE)[1]
+                details = current if status in ("FINAL", "CORRECTED") else [status]
+                yield facts["Record number"].split(",")[0], facts["Accession"], impression, *details
+
+    def pdf_text(self, key, tag):
+        s3, texts = self.site.s3, self.site.pdf_texts
+        if (key, tag) not in texts:
+            try:
+                found = s3.get_object(Bucket="ris-documents", Key=key)
+            except s3.exceptions.NoSuchKey:
+                return ""
+            tag = found["ETag"]
+            texts[key, tag] = poppler(found["Body"].read(), "pdftotext", "-raw", "-", "-").decode()
+        return texts[key, tag]
+
+    def fhir(self):
+        for patient in self.model.patients:
+            path = f"Patient/ris-{patient.id}"
+            if patient.is_erased:
+                for gone in [path, *(f"Condition/{note}" for note in patient.notes)]:
+                    history = self.site.call("fhir", "GET", f"{gone}/_history") or {}
+                    yield from ((patient.mrn, "history", gone) for each in history.get("entry", []) if "resource" in each)
+            elif patient.survivor:
+                if (self.site.call("fhir", "GET", path) or {}).get("active") is False:
+                    yield patient.mrn, "replaced"
+            else:
+                for entry in (self.site.call("fhir", "GET", f"{path}/$everything?_count=500") or {}).get("entry", []):
+                    if facts := facts_of(entry["resource"]):
+                        yield patient.mrn, entry["resource"]["resourceType"], *facts
+
+    def dicomweb(self):
+        for patient in self.model.patients:
+            for study in self.site.call("imaging", "GET", f"studies?PatientID={patient.mrn}") or []:
+                yield "found", patient.mrn, *identity(study), study["00201206"]["Value"][0]
+        for exam in self.model.exams:
+            yield from (("instance", *identity(each)) for each in self.site.call("imaging", "GET", f"studies/{exam.study}/metadata") or [])
+
+
+def identity(attributes):
+    accession, mrn, name, born = (attributes[tag]["Value"][0] for tag in ("00080050", "00100020", "00100010", "00100030"))
+    return accession, mrn, name["Alphabetic"].split("^")[0], born
+
+
+def facts_of(resource):
+    accession = next((each["value"] for each in resource.get("identifier", []) if each["system"].endswith("accession")), None)
+    code = resource.get("code", {}).get("coding", [{}])[0].get("code")
+    match resource["resourceType"]:
+        case "Patient" if resource.get("active") is not False:
+            return [resource["name"][0]["family"]]
+        case "AllergyIntolerance":
+            return [resource["code"]["text"]]
+        case "Condition":
+            return [resource["id"]]
+        case "ServiceRequest":
+            return accession, code, resource["status"]
+        case "ImagingStudy":
+            return accession, resource.get("numberOfSeries")
+        case "DiagnosticReport":
+            return accession, code, resource["status"], resource.get("conclusion")
+    return None
