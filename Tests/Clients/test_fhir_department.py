@@ -64,6 +64,20 @@ def admission(mrn, visit):
     return message("ADT^A01", pid(mrn), segment("PV1", f2="I", f3="W1", f7="7^Heron^Bo", f19=visit))
 
 
+def move(mrn, right):
+    """Moves the order of `mrn`."""
+    return message("ADT^A45", pid(right), f"MRG|{mrn}^^^GENERAL^MR", f"ORC|XO|P{mrn}^HIS", at="1300")
+
+
+def allergy(patient, text="Iohexol", **more):
+    return {"resourceType": "AllergyIntolerance", "patient": {"reference": patient}, "code": {"text": text}} | more
+
+
+def note(patient, text):
+    content = [{"attachment": {"contentType": "text/plain", "data": base64.b64encode(text.encode()).decode()}}]
+    return {"resourceType": "DocumentReference", "status": "current", "subject": {"reference": patient}, "content": content}
+
+
 def attachments(document):
     return [content["attachment"] for content in document["content"]]
 
@@ -118,6 +132,8 @@ def test_the_sample_data_appears_and_is_read_only(site):
     assert shown == {kind: items[KINDS[kind]] for kind in list(KINDS)[1:]}
     patient = site.only("Patient?identifier=SYN-000007")
     assert [site.server.send(method, key(patient), patient).status_code for method in ["PUT", "DELETE"]] == [405, 405]
+    for method, path in [("DELETE", key(patient)), ("POST", f"{key(patient)}/$expunge")]:
+        assert "gantry patient erase" in site.server.send(method, path).text
 
 
 def test_orders_are_linked_and_found(site):
@@ -249,6 +265,60 @@ def test_allergies_diagnoses_and_a_death_follow_a_merge(site):
     site.accept(message("ADT^A60", pid(survivor, "Example^Ada" + "|" * 25 + "N"), "IAM|1||^Latex|||D", at="0900"))
     assert site.only(f"Patient?_id={second}&deceased=false")["deceasedBoolean"] is False
     assert key(site.only(f"AllergyIntolerance?patient={second}")) == key(iohexol)
+
+
+def test_what_clients_stored_follows_a_chain_of_merges(site):
+    numbers, server = [number() for _ in range(3)], site.server
+    site.accept(*(admission(mrn, "SHARED") for mrn in numbers))
+    visits = [site.only(f"Encounter?patient.identifier={mrn}") for mrn in numbers]
+    first, _, last = (visit["subject"]["reference"] for visit in visits)
+    early = server.post(allergy(first, encounter={"reference": key(visits[0])}))
+    document = server.post(note(first, "IMPRESSION: Pneumothorax."))
+    coded = site.only(f"Condition?patient={first}")
+    site.accept(merge(*numbers[:2]), merge(*numbers[1:]))
+    assert site.only(f"AllergyIntolerance?patient={last}")["encounter"] == {"reference": key(visits[2])}
+
+    late = server.post(allergy(first, "Latex"))
+    found = server.post(allergy(f"Patient?identifier={numbers[0]}", "Iodine"))
+    again = server.send("POST", f"AllergyIntolerance?patient={first}&code:text=Latex", allergy(first, "Latex"))
+    assert (again.status_code, again.json()) == (200, late)
+    stored = {key(each) for each in [early, document, coded, late, found]}
+    for query in ["$everything", "*"]:
+        assert stored <= {key(each) for each in server.search(f"{last}/{query}")}
+        assert not stored & {key(each) for each in server.search(f"{first}/{query}")}
+
+
+def test_a_moved_order_takes_its_resources_along_and_a_cancelled_result_loses_its_codes(site):
+    mrn, right = site.ordered(), site.ordered()
+    site.accept(report(mrn, "F", tx("Pneumothorax.")))
+    coded = site.only(f"Condition?patient.identifier={mrn}")
+    wrong, patient = coded["subject"]["reference"], key(site.only(f"Patient?identifier={right}"))
+    before = {name for name in site.chart(wrong) if "Encounter" not in name}
+    site.accept(move(mrn, right))
+    assert site.only(f"Condition?patient={patient}")["id"] == coded["id"]
+    assert before <= site.chart(patient).keys() and not before & site.chart(wrong).keys()
+    site.accept(report(mrn, "X", at="1400").replace(pid(mrn), pid(right)))
+    eventually(lambda: site.server.send("GET", key(coded)).status_code, 410)
+
+
+def test_a_move_is_shown_whichever_chart_is_read_first(empty):
+    def shown():
+        return {(each["subject"]["reference"][-1], each["identifier"][0]["value"]): each["id"] for each in found()}
+
+    with empty.another() as server:
+
+        def found():
+            return server.search("ServiceRequest")
+
+        empty.write("a", "ORDER#1", placerNumber="old")
+        ((_, first),) = until(shown).items()
+        empty.erase("a", "ORDER#1")
+        eventually(shown, {})
+        empty.write("b", "ORDER#1", placerNumber="old", movedFrom="a")
+        eventually(shown, {("b", "old"): first})
+        empty.write("a", "ORDER#1", placerNumber="new")
+        both = until(shown, accepts=lambda orders: len(orders) == 2)
+        assert both["b", "old"] == first != both["a", "new"]
 
 
 def test_odd_values_are_left_out(site):

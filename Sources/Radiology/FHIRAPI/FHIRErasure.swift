@@ -18,16 +18,32 @@ package enum FHIRErasure {
   }
 
   /// - Parameter patients: the ids of the survivor's chart, and of all that were merged into it.
-  /// - Parameter isDryRun: counts, and changes no resource. The real run must come after the charts are deleted.
+  /// - Parameter isDryRun: only counts. It must come before the charts are deleted, because it first shows the moves
+  ///   that no server has shown yet. The real run must come after.
   package static func run(_ settings: FHIRSettings, files: Documents, patients: [String], isDryRun: Bool) async throws
     -> Result
   {
     let service = try ServiceConnection(endpoint: settings.endpoint, region: settings.region)
     let stores = try ResourceStores(settings, client: service.client)
-    let erasure = ResourceErasure(of: patients, in: stores[FHIRSettings.defaultDatastore])
-    let (tally, inFiles) = isDryRun ? (try await erasure.preview(), []) : try await erasure.run()
-    let copies = try await namesakes(of: erasure.ids, tally.identifiers, in: stores) + jobs(in: stores)
-    return Result(resources: tally.resources, versions: tally.versions, remains: shared(tally) + copies + inFiles)
+    let store = stores[FHIRSettings.defaultDatastore]
+    let erasure = ResourceErasure(of: patients, in: store)
+    let tally: ResourceErasure.Tally
+    var remains: [String] = []
+    try await store.fillIndex()
+    if isDryRun {
+      if let orders = settings.orders,
+        try await !PendingMoves.show(to: patients, table: orders, client: service.client, store: store)
+      {
+        remains.append("FHIR cannot show the chart. A moved order may stay in the history of its first patient.")
+      }
+      tally = try await erasure.preview()
+    } else {
+      (tally, remains) = try await erasure.run { isErased in
+        try await files.collectGarbage { $0.bucket == settings.bucket && isErased($0.key) }
+      }
+    }
+    remains += try await shared(tally) + namesakes(of: erasure.ids, tally.identifiers, in: stores) + jobs(in: stores)
+    return Result(resources: tally.resources, versions: tally.versions, remains: remains)
   }
 
   private static func shared(_ tally: ResourceErasure.Tally) -> [String] {
@@ -55,7 +71,7 @@ package enum FHIRErasure {
   private static func namesakes(of ids: Set<String>, _ identifiers: Set<JSONValue>, in stores: ResourceStores)
     async throws -> [String]
   {
-    let tokens = Set(identifiers.map { "\(escaped($0["system"]))|\(escaped($0["value"]))" })
+    let tokens = Set(identifiers.map(SearchQuery.token))
     let criteria = ids.map { ("_id", $0) } + tokens.map { ("identifier", $0) }
     var remains: [String] = []
     for id in Set(try await stores.catalogue.all(FHIRDatastore.open).map(\.name) + [FHIRSettings.defaultDatastore]) {
@@ -73,9 +89,5 @@ package enum FHIRErasure {
       }
     }
     return remains.sorted()
-  }
-
-  private static func escaped(_ value: JSONValue?) -> String {
-    (value?.text ?? "").map { #"\|,$"#.contains($0) ? "\\\($0)" : "\($0)" }.joined()
   }
 }

@@ -1,10 +1,12 @@
 internal import FHIRKit
 package import FHIRModel
+internal import FHIRSearch
 package import Items
 
 /// Leads from the department's retired Patients to their survivors. The draft relies on the Patients that are read.
 package struct MergedPatients {
   private static let prefix = "Patient/\(FHIRSettings.derivedPrefix)"
+  private static let visitPrefix = "Encounter/\(FHIRSettings.derivedPrefix)"
   /// They record what happened to one version, so a reference with a version stays.
   private static let recordTypes = ["AuditEvent", "Provenance"]
 
@@ -26,18 +28,33 @@ package struct MergedPatients {
     return chain.dropFirst().last
   }
 
-  /// The resource with references to the survivors. A stored Bundle stays as it is.
+  /// The resource with references to the survivors, and to their visits. A stored Bundle stays as it is.
   package func relinked(_ resource: JSONValue) async throws -> JSONValue {
     let keepsVersions = Self.recordTypes.contains(resource["resourceType"]?.text ?? "")
     var references: Set<String> = []
-    resource.visitObjects {
-      if let text = $0["reference"]?.text, text.hasPrefix(Self.prefix) { references.insert(text) }
+    resource.visitObjects { object in
+      guard let text = object["reference"]?.text, [Self.prefix, Self.visitPrefix].contains(where: text.hasPrefix)
+      else { return }
+      references.insert(text)
     }
     var survivors: [String: String] = [:]
     for reference in references where !(keepsVersions && reference.contains("/_history/")) {
-      survivors[reference] = try await survivor(of: reference)?.description
+      let key = try await reference.hasPrefix(Self.prefix) ? survivor(of: reference) : joinedVisit(for: reference)
+      survivors[reference] = key?.description
     }
     if survivors.isEmpty { return resource }
     return Definitions.r4.replacingLinks(in: resource) { link, isReference in isReference ? survivors[link] : nil }
+  }
+
+  /// If both patients had one visit, a merge deletes the retired one's Encounter. This is the survivor's.
+  private func joinedVisit(for reference: String) async throws -> ResourceKey? {
+    guard let key = ResourceKey(reference: reference), let deletion = try await draft.latest(key), deletion.isDeletion,
+      let patient = deletion.patients.first, let survivor = try await survivor(of: "Patient/\(patient)"),
+      let last = try await draft.view.version(deletion.version - 1, of: key), !last.isDeletion,
+      let number = try last.resource()["identifier"]?[0]
+    else { return nil }
+    let criteria = [("patient", survivor.description), ("identifier", SearchQuery.token(of: number))]
+    let visits = try await draft.matches(SearchQuery(type: key.type, parameters: criteria, base: ""), limit: 2)
+    return visits.count == 1 ? visits[0].key : nil
   }
 }

@@ -50,9 +50,7 @@ package struct ResourceStore: Sendable {
   package func upgradeIndex() async throws {
     let others = try await stores.index(origin: log.head().value.origin).otherFormats()
     if others.isEmpty { return }
-    while case (let indexed, let total) = try await index(for: .seconds(1)), indexed < total {
-      try Task.checkCancellation()
-    }
+    try await fillIndex()
     for other in others { try await other.drop() }
   }
 
@@ -65,6 +63,7 @@ package struct ResourceStore: Sendable {
   /// Works on the index until it is whole.
   package func fillIndex(progress: (_ indexed: Int, _ total: Int) -> Void = { _, _ in }) async throws {
     while case (let indexed, let total) = try await index(for: .seconds(1)), indexed < total {
+      try Task.checkCancellation()
       progress(indexed, total)
     }
   }

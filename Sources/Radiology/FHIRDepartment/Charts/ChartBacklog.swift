@@ -35,6 +35,14 @@ final class ChartBacklog: Sendable {
     }
   }
 
+  /// For a command, which has no metrics and no log.
+  static func unobserved() -> ChartBacklog {
+    var registry = MetricRegistry()
+    return ChartBacklog(registry: &registry, logger: Logger(label: "charts") { _ in SwiftLogNoOpLogHandler() })
+  }
+
+  var isEmpty: Bool { state.withLock { $0.entries.isEmpty } }
+
   var warnings: [String] {
     let (trouble, reasons) = (state.withLock { $0.trouble }, reasons)
     return [

@@ -1,11 +1,9 @@
 package import DocumentKit
 internal import FHIRModel
 package import FHIRStore
-internal import Logging
 internal import OS
 internal import Records
 package import Streams
-internal import Telemetry
 
 /// Compares the department's charts with their resources.
 package struct ChartCheck {
@@ -38,8 +36,7 @@ package struct ChartCheck {
       }
     }
     let lasting = try await check.lasting(suspects) { try await differs($0.patient, since: $0.since) ? $0 : nil }
-    var registry = MetricRegistry()
-    let backlog = ChartBacklog(registry: &registry, logger: Logger(label: "check") { _ in SwiftLogNoOpLogHandler() })
+    let backlog = ChartBacklog.unobserved()
     for patient in lasting.map(\.patient) {
       if check.repairs { _ = try await ChartWriter(table: table, store: store, backlog: backlog).show([patient]) }
       if check.repairs, try await !differs(patient) {

@@ -31,17 +31,9 @@ struct ChartFamily {
   }
 
   var owners: Set<String> { Set(charts.map(\.owner)) }
-  var ids: [String] { charts.flatMap(\.ids) }
 
   var retired: [ResourceKey] {
     charts.filter { $0.mergedInto != nil }.map { ResourceKey("Patient", ChartItems.id(ofPatient: $0.patient)) }
-  }
-
-  /// With other ids for the items whose ids are taken.
-  func givingUp(_ isTaken: (_ id: String) -> Bool) -> Self {
-    var family = self
-    for place in charts.indices { family.charts[place].giveUp(isTaken) }
-    return family
   }
 
   /// An item that somebody writes again under its key from before a merge is left out.

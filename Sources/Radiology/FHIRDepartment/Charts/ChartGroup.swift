@@ -10,8 +10,8 @@ struct ChartGroup {
   typealias Wanted = [(owner: String, resources: [JSONValue])]
 
   private var families: [ChartFamily] = []
-  /// The present owners of the wanted resources, by their ids.
-  private var holders: [String: String] = [:]
+  /// The present owners of the wanted resources.
+  private var holders: [ResourceKey: String] = [:]
   private(set) var wanted: Wanted = []
 
   init(of patient: String, in table: RecordTable, shownIn view: ResourceView) async throws {
@@ -19,7 +19,7 @@ struct ChartGroup {
     while let member = next {
       try add(try await ChartFamily(of: member, in: table))
       wanted = try resources()
-      for (key, owner) in try await view.owners(of: keys) { holders[key.id] = owner }
+      for (key, owner) in try await view.owners(of: keys) { holders[key] = owner }
       next = Set(holders.values).subtracting(owners).compactMap(ChartItems.patient(ofOwner:)).min()
     }
   }
@@ -38,14 +38,24 @@ struct ChartGroup {
 
   /// A chart may get a new item under the key of one that has moved away. Then the id stays with its present owner.
   private func resources() throws -> Wanted {
-    guard families.count > 1 else { return try families.flatMap { try $0.resources() } }
-    var keepers: [String: Int] = [:]
+    let all = try families.map { try $0.resources() }
+    guard all.count > 1 else { return all[0] }
+    let keys = all.map { $0.flatMap(\.resources).compactMap(ResourceKey.init(of:)) }
+    var keepers: [ResourceKey: Int] = [:]
     for (place, family) in families.enumerated() {
       let owners = family.owners
-      for id in family.ids where keepers[id] == nil || owners.contains(holders[id] ?? "") { keepers[id] = place }
+      for key in keys[place] where keepers[key] == nil || owners.contains(holders[key] ?? "") { keepers[key] = place }
     }
-    return try families.enumerated().flatMap { place, family in
-      try family.givingUp { keepers[$0] != place }.resources()
+    return try all.indices.flatMap { place in
+      try keys[place].filter { keepers[$0] != place }.reduce(all[place], Self.renaming)
+    }
+  }
+
+  /// An id is a digest, so each text that has it is a link to the resource or to its files.
+  private static func renaming(_ family: Wanted, _ key: ResourceKey) throws -> Wanted {
+    let id = ChartItems.id([family[0].owner, key.id])
+    return try family.map { owner, resources in
+      (owner, try resources.map { try JSONValue(parsing: Array($0.compact.replacing(key.id, with: id).utf8)) })
     }
   }
 }

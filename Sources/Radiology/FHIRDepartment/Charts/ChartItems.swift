@@ -14,8 +14,6 @@ struct ChartItems {
   private(set) var pageCount = 0
   private(set) var sorts: [String] = []
   private var items: [ChartKind: [RecordItem]] = [:]
-  /// The sort keys of the items whose usual ids belong to another chart.
-  private var renamed: Set<String> = []
 
   init(of patient: String, in table: RecordTable) async throws {
     self.patient = patient
@@ -42,7 +40,6 @@ struct ChartItems {
   var profile: Patient? { self[Patient.self].first { $0.key.sort == RecordKey.profileSort } }
   var mergedInto: String? { profile?.mergedInto.flatMap { $0.isEmpty || $0 == patient ? nil : $0 } }
   var owner: String { Self.owner(of: patient) }
-  var ids: [String] { items.values.joined().map(usualID) }
 
   static func owner(of patient: String) -> String { ownerPrefix + PercentText.encoded(patient) }
 
@@ -58,12 +55,9 @@ struct ChartItems {
 
   static func id(_ parts: [String]) -> String { FHIRSettings.derivedPrefix + RecordKey.digest(parts) }
 
+  /// It comes from the key that the item had before any merge or move.
   func id(of entity: Entity<some ChartSchema>) -> String {
-    renamed.contains(entity.key.sort) ? Self.id([patient, entity.key.sort, "renamed"]) : usualID(of: entity.item)
-  }
-
-  mutating func giveUp(_ isTaken: (_ id: String) -> Bool) {
-    renamed = Set(items.values.joined().filter { isTaken(usualID(of: $0)) }.map(\.key.sort))
+    Self.id([origin(of: entity.item), firstSort(of: entity.item)])
   }
 
   /// The patient who had the item before any merge or move.
@@ -80,7 +74,4 @@ struct ChartItems {
     }
     return sort
   }
-
-  /// It comes from the key that the item had before any merge or move.
-  private func usualID(of item: RecordItem) -> String { Self.id([origin(of: item), firstSort(of: item)]) }
 }

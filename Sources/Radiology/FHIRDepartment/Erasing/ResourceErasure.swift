@@ -4,6 +4,8 @@ package import Items
 internal import OS
 
 /// Erases one person from the department's datastore. It needs no chart, and may be repeated after a crash.
+///
+/// The index must be whole.
 package struct ResourceErasure {
   package struct Tally {
     /// Those that go whole.
@@ -42,19 +44,17 @@ package struct ResourceErasure {
   /// Of the person's Patients.
   package var ids: Set<String> { traces.ids }
 
-  /// What ``run()`` would do.
+  /// What ``run(purge:)`` would do.
   package func preview() async throws -> Tally {
     var tally = Tally()
-    try await store.fillIndex()
     _ = try await store.wouldChange { tally = try await ErasurePlan(traces, after: 0, in: $0).tally }
     return tally
   }
 
   /// Call it after the charts are deleted. `remains` has sentences on what PostgreSQL keeps.
-  package func run() async throws -> (tally: Tally, remains: [String]) {
-    try await store.fillIndex()
+  package func run(purge: @escaping LogErasure.Purge) async throws -> (tally: Tally, remains: [String]) {
     let tally = try await commit()
-    let log = try await LogErasure(store)
+    let log = try await LogErasure(store, purge: purge)
     let remains = try await log.finish()
     try await log.deleteOrphans(with: traces.isNamed)
     return (tally, remains)

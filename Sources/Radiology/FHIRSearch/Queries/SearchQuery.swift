@@ -1,4 +1,5 @@
 package import FHIRModel
+package import Items
 package import TimeZones
 
 /// A search whose parameters were checked.
@@ -48,6 +49,14 @@ package struct SearchQuery: Sendable {
     try options.takeRest { try search.read($0, $1, in: zone) }
     try options.checkCursor(keyCount: 1)
     (self.options, everything) = (options, search)
+  }
+
+  /// The value of a parameter that finds this Identifier.
+  package static func token(of identifier: JSONValue) -> String {
+    func escaped(_ value: JSONValue?) -> String {
+      (value?.text ?? "").unicodeScalars.map { #"\|,$"#.unicodeScalars.contains($0) ? "\\\($0)" : "\($0)" }.joined()
+    }
+    return "\(escaped(identifier["system"]))|\(escaped(identifier["value"]))"
   }
 
   private static func branches(_ types: [IndexedType], in owner: ResourceKey, _ reader: CriteriaReader) throws
