@@ -422,6 +422,7 @@ let package = Package(
       dependencies: [
         "Access", "Archive", "Catalog", "Messages", "Admin", "Audit", "AuditFiles", "Backups", "Board", "Bytes",
         "COperatorPage", "Cache", "CallAnalysis", "Client", "Copying", "CMalloc", "COldGlibc", "DataAPI", "Dates",
+        "Delegation",
         "DepartmentKit", "DocumentKit", "Drills", "EmbeddedFiles", "Environment", "Exploring", "Gateway", "HL7",
         "HTTPServer", "FHIRKit", "History", "ImageKit", "Items", "KeyRings", "Lifecycle", "Load", "Losses", "Node",
         "OS", "ObjectStores", "Policies", "PostgreSQL", "Recording", "Records", "ReportKit", "Restoring", "Runtime",
@@ -604,7 +605,7 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
       "Radiology/ImageAPI",
       uses: [
         "Bytes", "Client", "Dates", "Delegation", "Digests", "DocumentKit", "Environment", "ImageKit",
-        "DatastoreKit", "ImageStore", "StoreSupport",
+        "DatastoreKit", "DocumentStore", "ImageStore", "StoreSupport",
         "ItemFiles", "Items", "OS", "ObjectStores", "Records", "ServiceKit", "Settings", "Streams", "TLS", "Telemetry",
         "TimeZones",
         "WebService", logging, nioCore, nioPosix,

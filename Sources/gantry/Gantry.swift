@@ -55,7 +55,7 @@ struct Gantry: AsyncParsableCommand {
         name: "Radiology",
         subcommands: [
           HL7Command.self, BoardCommand.self, DocumentsCommand.self, FilingCommand.self, ImagingCommand.self,
-          FHIRCommand.self, RedisCommand.self,
+          FHIRCommand.self, RedisCommand.self, PatientCommand.self,
         ]),
     ])
 }

@@ -51,7 +51,7 @@ class Erasing(Shown):
 
     def attempt(self, step="fhir", **settings):
         request = {"step": step, "table": self.table.name, "patient": "1", "charts": ["0", "1"]}
-        return self.run_part("erase", request=request | {"files": [], "studyUIDs": [], "studyIDs": []}, **settings)
+        return self.run_part("erase", request=request | {"files": [], "studies": [], "otherStudies": []}, **settings)
 
     def erase_part(self, step="fhir"):
         done = self.attempt(step)

@@ -67,7 +67,7 @@ package struct ImageUpkeep: Sendable {
     }
   }
 
-  private func collectGarbage() async throws {
+  package func collectGarbage() async throws {
     try await catalogue.visit(InstanceDeletion.files) { note in
       for key in note.value { try await images.bucket.delete(key) }
       _ = try await catalogue.commit([note.removal], usesToken: false)

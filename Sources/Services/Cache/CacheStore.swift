@@ -29,6 +29,12 @@ package actor MemoryCacheStore: CacheStore {
     for (key, value) in entries { keep((value, .now + .seconds(seconds)), as: key) }
   }
 
+  package func removeAll() {
+    newer = [:]
+    older = [:]
+    newerBytes = 0
+  }
+
   private func keep(_ entry: Entry, as key: String) {
     let bytes = key.utf8.count + entry.value.capacity + CacheLimits.entryOverheadBytes
     if newerBytes + bytes > bytesMax / 2 { (older, newer, newerBytes) = (newer, [:], 0) }

@@ -17,6 +17,8 @@ package struct CacheValue: Sendable {
 
 /// Reads one kind of value from a store, and the missing ones from their source.
 package struct ReadThrough: Sendable {
+  static let keyPrefix = "gantry:"
+
   private let kind: String
   private let store: any CacheStore
   private let ledger: CacheLedger
@@ -78,6 +80,6 @@ package struct ReadThrough: Sendable {
 
   private func key(_ name: String, _ moment: CacheLedger.Moment) -> String {
     let digest = secret.code(of: Array("\(moment.epoch) \(name)".utf8)).prefix(18)
-    return "gantry:\(kind):" + String(decoding: Base64.encode(Array(digest)), as: UTF8.self)
+    return "\(Self.keyPrefix)\(kind):" + String(decoding: Base64.encode(Array(digest)), as: UTF8.self)
   }
 }

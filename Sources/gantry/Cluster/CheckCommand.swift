@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Board
+internal import Client
 internal import Lifecycle
 internal import OS
 
@@ -26,8 +27,10 @@ struct CheckCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let check = try ClusterCheck(options.folder(), repairs: repair, waitSeconds: wait)
-    let report = await check.run { try await BoardCheck(BoardSettings(path: $0), at: $1, $2).run() }
+    let folder = try options.folder()
+    let check = try ClusterCheck(folder, repairs: repair, waitSeconds: wait)
+    let erasures = try await HTTPClient.during { try await LocalDepartment(folder, http: $0).checkErasures() }
+    let report = await check.run(after: erasures) { try await BoardCheck(BoardSettings(path: $0), at: $1, $2).run() }
     Terminal.print(options.json ? JSONCoding.encode(report) : report.text)
     if let failure = report.failure { throw failure }
   }

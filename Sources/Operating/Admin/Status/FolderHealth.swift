@@ -11,6 +11,7 @@ enum FolderHealth {
     findings += PostgresBackup(folder).findings
     findings += folder.ownerFindings
     findings.append(KnownLoss(folder, cluster).finding)
+    findings.append(UnfinishedErasure(folder, cluster).finding)
     return findings
   }
 }

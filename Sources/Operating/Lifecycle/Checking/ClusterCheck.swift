@@ -2,9 +2,7 @@ internal import Admin
 internal import Client
 package import DocumentKit
 package import OS
-internal import ServiceKit
 package import Streams
-internal import Supervisor
 package import Topology
 
 /// `gantry cluster check` for a running local cluster.
@@ -14,7 +12,7 @@ package struct ClusterCheck: Sendable {
 
   package static let defaultWaitSeconds = 30
   /// By the role of their service.
-  private static let radiologyStores: KeyValuePairs<String, CheckedStore.Name> = [
+  private static let radiologyStores: [String: CheckedStore.Name] = [
     "documents": .documents, "filing": .filing, "imaging": .images, "fhir": .fhir,
   ]
 
@@ -33,8 +31,10 @@ package struct ClusterCheck: Sendable {
     sinks = cluster.processes.filter { $0.role == .sink }
   }
 
-  package func run(board compare: BoardComparison? = nil) async -> ClusterCheckReport {
-    var stores = await checkRadiology()
+  /// - Parameter found: what the caller has checked itself.
+  package func run(after found: [CheckedStore] = [], board compare: BoardComparison? = nil) async -> ClusterCheckReport
+  {
+    var stores = await found + checkRadiology()
     for sink in sinks {
       let check = StoreCheck(.mirror, repairs: repairs, waitSeconds: waitSeconds)
       stores.append(await check.run(SinkCheck(folder: folder, sink: sink).run))
@@ -60,37 +60,13 @@ package struct ClusterCheck: Sendable {
     }
   }
 
-  private var services: [(process: DescribedProcess, store: CheckedStore.Name)] {
-    Self.radiologyStores.compactMap { role, store in
-      cluster.processes.first { $0.role.rawValue == role }.map { ($0, store) }
-    }
-  }
-
-  /// Only the second executable has the services' libraries.
   private func checkRadiology() async -> [CheckedStore] {
-    guard let documents = services.first?.process else { return [] }
+    guard let radiology = RadiologyRun(folder, cluster) else { return [] }
     do {
-      var program = try Launcher.command(documents, folder, cluster.faults)
-      program.executable = try RadiologyProgram.path()
-      program.arguments =
-        ["check"] + services.map { "--\($0.process.role.rawValue)=\(folder.settingsPath(of: $0.process.name))" }
-      // No service may read the others' tables, so it signs as the administrator.
-      program.variables[AWSCredentials.keyFileVariable] = cluster.regions.first?.api?.keyFile ?? ""
-      program.arguments += ["--wait=\(waitSeconds)"] + (repairs ? ["--repair"] : [])
-      let output = try await BackgroundThread.run { [program] in try Self.output(of: program) }
-      return try JSONCoding.decode([CheckedStore].self, from: output)
+      return try await radiology.answer(to: "check", options: ["--wait=\(waitSeconds)"] + (repairs ? ["--repair"] : []))
     } catch {
-      return services.map { CheckedStore($0.store, failure: "\(error)") }
+      let stores = radiology.services.compactMap { Self.radiologyStores[$0.role.rawValue] }
+      return stores.map { CheckedStore($0, failure: "\(error)") }
     }
-  }
-
-  /// Through a pipe, because it names patients.
-  private static func output(of program: Program) throws -> [UInt8] {
-    let output = try ChildOutput { pipe throws(CommandError) in
-      try program.spawn(output: pipe, errors: .descriptor(2), in: .sameGroup)
-    }
-    let status = Termination.wait(for: output.pid)
-    guard status == 0 else { throw CommandError("\(program.executable) \(Termination.describe(status))") }
-    return Array(output.text.utf8)
   }
 }

@@ -21,7 +21,7 @@ package struct BoardSearch: Sendable {
     let redis = address.map { RedisCacheStore($0, registry: &registry) }
     let store: any CacheStore = redis ?? MemoryCacheStore()
     let (ledger, seconds) = (CacheLedger(), settings.cacheSeconds)
-    upkeep = CacheUpkeep(target, ledger: ledger, redis: redis, logger: logger)
+    upkeep = CacheUpkeep(target, ledger: ledger, store: store, logger: logger)
     rows = PatientRows(target, table: settings.table)
     searches = ReadThrough("searches", store: store, ledger: ledger, seconds: seconds, registry: &registry)
     lookups = ReadThrough("lookups", store: store, ledger: ledger, seconds: seconds, registry: &registry)

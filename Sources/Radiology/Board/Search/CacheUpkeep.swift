@@ -9,19 +9,22 @@ internal import Synchronization
 package final class CacheUpkeep: Sendable {
   private let target: PostgresTarget
   private let ledger: CacheLedger
-  private let redis: RedisCacheStore?
+  private let store: any CacheStore
   private let logger: Logger
   private let troubles = Mutex<[String: String]>([:])
 
-  init(_ target: PostgresTarget, ledger: CacheLedger, redis: RedisCacheStore?, logger: Logger) {
-    (self.target, self.ledger, self.redis, self.logger) = (target, ledger, redis, logger)
+  init(_ target: PostgresTarget, ledger: CacheLedger, store: any CacheStore, logger: Logger) {
+    self.target = target
+    self.ledger = ledger
+    self.store = store
+    self.logger = logger
   }
 
   package var warnings: [String] { troubles.withLock { $0.values.sorted() } }
 
   /// It runs until the process ends.
   package func start() {
-    Task { await redis?.run { note($0, about: "redis") } }
+    Task { await (store as? RedisCacheStore)?.run { note($0, about: "redis") } }
     BackgroundThread.start { [self] in
       while true {
         do { try listen() } catch {
@@ -36,16 +39,22 @@ package final class CacheUpkeep: Sendable {
 
   private func listen() throws {
     let listener = try RowNewsListener(target, timeoutMs: BoardLimits.searchTimeoutMs)
-    ledger.begin(source: listener.server)
+    begin(source: listener.server)
     note(nil, about: "postgres")
     while true {
       let asked = ContinuousClock.now
       let tags = try listener.tags()
-      if tags == nil { ledger.begin(source: listener.server) }
+      if tags == nil { begin(source: listener.server) }
       ledger.invalidate(tags ?? [], upTo: asked)
       Pause.milliseconds(BoardLimits.newsGapMs)
       listener.wait(ms: BoardLimits.newsWaitMs)
     }
+  }
+
+  /// Earlier entries are never read again. They may be of an erased patient, so they leave the memory too.
+  private func begin(source: String) {
+    ledger.begin(source: source)
+    Task { await (store as? MemoryCacheStore)?.removeAll() }
   }
 
   private func note(_ trouble: String?, about part: String) {

@@ -1,7 +1,7 @@
 /// What `gantry cluster check` has found in one store. This is a part of its JSON.
 package struct CheckedStore: Codable, Sendable {
   package enum Name: String, Codable, Sendable {
-    case documents, filing, images, fhir, mirror, board
+    case documents, filing, images, fhir, mirror, board, erasures
 
     /// What ``CheckedStore/checked`` counts.
     package var unit: String {
@@ -12,6 +12,7 @@ package struct CheckedStore: Codable, Sendable {
       case .fhir: "writes and charts"
       case .mirror: "items"
       case .board: "orders"
+      case .erasures: "jobs"
       }
     }
   }

@@ -8,9 +8,9 @@ internal import ObjectStores
 
 /// Amazon's files about a job. Every server would write the same bytes.
 struct ImportOutput {
-  private static let names = [
-    "SUCCESS/success.ndjson", "FAILURE/failure.ndjson", "WARNING/warning.ndjson", "job-output-manifest.json",
-  ]
+  static let successName = "SUCCESS/success.ndjson"
+  static let warningName = "WARNING/warning.ndjson"
+  static let names = [successName, "FAILURE/failure.ndjson", warningName, "job-output-manifest.json"]
 
   let job: DICOMImportJob
   let images: Images

@@ -77,14 +77,18 @@ final class StudyReading {
     return facts
   }
 
-  private func stored(_ series: Series) -> StoredStudy.Series {
-    let (record, set) = series
-    let label = ImageLabel(
+  static func label(of set: DICOMSet) -> ImageLabel {
+    ImageLabel(
       patientID: set.text(.patientID), issuer: set.text(.issuerOfPatientID),
       universalIssuer: set.items(.issuerOfPatientIDQualifiersSequence).first?.text(Self.universalEntityID),
       name: set.text(.patientName), birthDate: set.text(.patientBirthDate), accession: set.text(.accessionNumber))
+  }
+
+  private func stored(_ series: Series) -> StoredStudy.Series {
+    let (record, set) = series
     var stored = StoredStudy.Series(
-      label, uid: record.place.uid, imageSet: record.place.imageSet, datastore: record.place.study.datastore,
+      Self.label(of: set), uid: record.place.uid, imageSet: record.place.imageSet,
+      datastore: record.place.study.datastore,
       modality: set.text(.modality), title: set.text(.seriesDescription), count: record.instanceCount,
       hasFrames: record.frameCount > 0)
     stored.number = set.text(.seriesNumber).flatMap { Int($0) }

@@ -210,7 +210,7 @@ extension Shelf.Row where Value == StudyRecord {
 extension Shelf.Row where Value == SeriesRecord {
   package func attributes() throws -> DICOMSet { try DICOMSet(parsing: attachment) }
 
-  func uneditedAttributes() throws -> DICOMSet {
+  package func uneditedAttributes() throws -> DICOMSet {
     try DICOMSet(parsing: value.uneditedSummary.map { Array($0.utf8) } ?? attachment)
   }
 }

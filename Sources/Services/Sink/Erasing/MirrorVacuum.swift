@@ -1,0 +1,116 @@
+internal import OS
+package import PostgreSQL
+
+/// Takes deleted rows out of PostgreSQL's files. A plain `VACUUM` would leave their bytes in the pages. Its calls block.
+package struct MirrorVacuum {
+  private static let pauseMs: UInt32 = 100
+  /// Everybody who needs the table waits behind the request for its lock.
+  private static let lockWait = "3s"
+  private static let busyStates = ["55P03", "40P01"]
+  /// The sink's own tables, and those that it fills.
+  private static let tables = """
+    SELECT c.oid::regclass FROM pg_class c WHERE relkind IN ('r', 'p') AND pg_table_is_visible(c.oid) AND (
+      relname LIKE 'gantry\\_%' OR relname IN (SELECT mapped_table FROM gantry_mirror) OR relname IN (
+        'patient', 'radiology_order', 'radiology_report', 'imaging_study', 'imaging_match', 'imaging_dose',
+        'imaging_contrast'))
+    """
+
+  private let connection: Connection
+  private let waitSeconds: Int
+
+  package init(on connection: Connection, waitSeconds: Int) {
+    self.connection = connection
+    self.waitSeconds = waitSeconds
+  }
+
+  /// Writes the tables anew, one at a time.
+  ///
+  /// - Returns: the tables that may still have old values, and the position of the log that standbys must reach.
+  package func run() throws -> (skipped: [String], position: String) {
+    try connection.script("SET statement_timeout = 0; SET lock_timeout = '\(Self.lockWait)'")
+    let found = try connection.query(Self.tables)
+    let names = (0..<found.count).compactMap { found.text($0, 0) }
+    // Statistics hold samples of the values.
+    for name in names { try whenFree("ANALYZE \(name)") }
+    var skipped = try dropStatisticsOfEmptyTables(among: names)
+    try outwaitSnapshots()
+    for name in names + ["pg_statistic"] {
+      let before = try file(of: name)
+      try whenFree("VACUUM FULL \(name)")
+      // PostgreSQL only warns a role that does not own the table.
+      if try before != nil && file(of: name) == before { skipped.append(name) }
+    }
+    return (skipped, try connection.query("SELECT pg_current_wal_flush_lsn()").text(0, 0) ?? "0/0")
+  }
+
+  /// True for a primary.
+  package static func hasReplayed(_ position: String, on connection: Connection) throws -> Bool {
+    try connection.query(
+      "SELECT NOT pg_is_in_recovery() OR pg_last_wal_replay_lsn() >= $1::pg_lsn", [.text(position)]
+    ).flag(0, 0)
+  }
+
+  private func file(of table: String) throws -> String? {
+    try connection.query("SELECT pg_relation_filenode(to_regclass($1))", [.text(table)]).text(0, 0)
+  }
+
+  /// `ANALYZE` keeps the statistics of an empty table. Giving a column its own type again drops them.
+  ///
+  /// - Returns: the tables for which PostgreSQL has refused that.
+  private func dropStatisticsOfEmptyTables(among names: [String]) throws -> [String] {
+    let columns = try connection.query(
+      """
+      SELECT c.oid::regclass, quote_ident(a.attname), format_type(atttypid, atttypmod)
+      FROM pg_stats s JOIN pg_class c ON c.oid = to_regclass(format('%I.%I', schemaname, tablename))
+        JOIN pg_attribute a ON attrelid = c.oid AND a.attname = s.attname
+      WHERE reltuples = 0 AND c.oid::regclass::text = ANY($1) AND attgenerated = ''
+        AND coalesce(most_common_vals::text, histogram_bounds::text, most_common_elems::text) IS NOT NULL
+        AND (tablename NOT LIKE 'gantry\\_%' OR s.attname IN ('attributes', 'image', 'row_values', 'kept_row'))
+      """, [.array(ArrayColumn(.text, names.map { Array($0.utf8) }))])
+    var refused: Set<String> = []
+    for row in 0..<columns.count {
+      let words = (0..<3).map { columns.text(row, $0) ?? "" }
+      do {
+        try whenFree("ALTER TABLE \(words[0]) ALTER COLUMN \(words[1]) TYPE \(words[2])")
+      } catch let error as PostgresError where !error.isConnectionLost {
+        refused.insert("statistics of \(words[0])")
+      }
+    }
+    return refused.sorted()
+  }
+
+  /// A new file gets every row that an open transaction or a standby can still see.
+  private func outwaitSnapshots() throws {
+    let now = try connection.query("SELECT (txid_current() % 4294967296)::text").text(0, 0) ?? ""
+    try waiting(for: "an open transaction, or a standby's query") {
+      try connection.query(
+        """
+        SELECT FROM (
+          SELECT backend_xid FROM pg_stat_activity UNION ALL SELECT xmin FROM pg_replication_slots
+          UNION ALL SELECT backend_xmin FROM pg_stat_activity
+          WHERE pid <> pg_backend_pid() AND coalesce(datname, current_database()) = current_database()) held(id)
+        WHERE age(id) >= age($1::xid)
+        """, [.text(now)]
+      ).count == 0
+    }
+  }
+
+  private func whenFree(_ sql: String) throws {
+    try waiting(for: "a lock") {
+      do {
+        try connection.script(sql)
+        return true
+      } catch let error as PostgresError where Self.busyStates.contains(error.sqlState) {
+        return false
+      }
+    }
+  }
+
+  private func waiting(for obstacle: String, until isDone: () throws -> Bool) throws {
+    let deadline = ContinuousClock.now + .seconds(waitSeconds)
+    while try !isDone() {
+      guard .now < deadline else { throw SinkError("PostgreSQL keeps deleted rows because of \(obstacle)") }
+      Pause.milliseconds(Self.pauseMs)
+    }
+  }
+}
