@@ -87,6 +87,9 @@ package struct MirrorErasure: Sendable {
         try blankRows(of: name, connection)
       }
       try deleteCopies(connection)
+      // A new patient with the same number may wait for its row.
+      try connection.query(
+        "UPDATE gantry_dead_letters SET retry_at = now() WHERE sql_state = '23505' AND retry_at > now()")
       _ = try connection.pipeline([RowNews.everything])
     }
   }
