@@ -4,7 +4,7 @@ extension SettingsValue {
   static let noBreakSpaceAdvice: String = "a no-break space (U+00A0); type a plain space instead"
 
   /// Nil for an empty document.
-  package static func parse(_ text: String, file: String) throws(SettingsError) -> SettingsValue? {
+  static func parse(_ text: String, file: String) throws(SettingsError) -> SettingsValue? {
     let parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
     defer { parser.deallocate() }
     guard yaml_parser_initialize(parser) == 1 else { fatalError("There is no memory for a YAML parser.") }

@@ -1,7 +1,9 @@
 internal import Admin
+internal import Board
 internal import Client
 internal import Delegation
 internal import DocumentKit
+internal import Gateway
 internal import Items
 internal import OS
 internal import Records
@@ -24,10 +26,16 @@ struct LocalDepartment: Sendable {
       endpoints: administrator.endpoints, region: administrator.region, credentials: administrator.credentials,
       http: http, skipsErrorRules: true)
     service = ServiceConnection(client: client, http: http)
-    let user = cluster.processes.first { ["gateway", "filing", "board"].contains($0.role.rawValue) }
-    let settings = user.flatMap { Files.text(folder.settingsPath(of: $0.name)) }
-    let named = try SettingsValue.parse(settings ?? "", file: "the settings")?["table"]?.text
-    table = RecordTable(named ?? RecordTable.defaultName, client)
+    table = RecordTable(try Self.tableName(of: cluster, in: folder), client)
+  }
+
+  private static func tableName(of cluster: ClusterDescription, in folder: DataFolder) throws -> String {
+    let users = ["gateway": GatewaySettings.keys, "filing": FilingSettings.keys, "board": BoardSettings.keys]
+    for process in cluster.processes {
+      guard let keys = users[process.role.rawValue] else { continue }
+      return try SettingsSection.load(path: folder.settingsPath(of: process.name), keys: keys).text("table")
+    }
+    return RecordTable.defaultName
   }
 
   func processes(_ role: String) -> [DescribedProcess] { cluster.processes.filter { $0.role.rawValue == role } }
