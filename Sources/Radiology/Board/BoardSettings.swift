@@ -31,7 +31,7 @@ public struct BoardSettings: Sendable {
 
   public init(endpoint: String) { self.endpoint = endpoint }
 
-  private static let keys =
+  package static let keys =
     ProcessSettings.keys(name: "board") + [
       SettingKey("endpoint", .text("http://host:port[,…]"), "The API. If one endpoint fails, the next is used."),
       SettingKey("streamsEndpoint", .text("http://host:port[,…]"), default: "none", "The Streams API, if it differs."),

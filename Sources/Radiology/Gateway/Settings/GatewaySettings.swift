@@ -22,7 +22,7 @@ package struct GatewaySettings: Sendable {
   /// Empty: everybody may send.
   let senders: [AllowedSender]
 
-  private static let keys: [SettingKey] =
+  package static let keys: [SettingKey] =
     [
       SettingKey("endpoint", .text("http://host:port[,…]"), default: "as --endpoint", "The API that it writes to."),
       SettingKey("region", .text("a region name"), default: "as --region", "The region that requests are signed for."),
