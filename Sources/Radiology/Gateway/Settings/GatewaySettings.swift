@@ -1,7 +1,7 @@
 internal import DepartmentKit
 internal import Records
 package import ServiceKit
-internal import Settings
+package import Settings
 package import TimeZones
 
 /// Everything a gateway is told at its start.
