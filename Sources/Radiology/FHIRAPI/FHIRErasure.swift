@@ -38,9 +38,9 @@ package enum FHIRErasure {
       }
       tally = try await erasure.preview()
     } else {
-      (tally, remains) = try await erasure.run { isErased in
-        try await files.collectGarbage { $0.bucket == settings.bucket && isErased($0.key) }
-      }
+      (tally, remains) = try await erasure.run()
+      // Besides the rewritten commits, a draft that a server has discarded may have the patient.
+      try await files.collectGarbage(sparingWrites: true) { $0.bucket == settings.bucket }
     }
     remains += try await shared(tally) + namesakes(of: erasure.ids, tally.identifiers, in: stores) + jobs(in: stores)
     return Result(resources: tally.resources, versions: tally.versions, remains: remains)

@@ -44,7 +44,7 @@ package struct ResourceErasure {
   /// Of the person's Patients.
   package var ids: Set<String> { traces.ids }
 
-  /// What ``run(purge:)`` would do.
+  /// What ``run()`` would do.
   package func preview() async throws -> Tally {
     var tally = Tally()
     _ = try await store.wouldChange { tally = try await ErasurePlan(traces, after: 0, in: $0).tally }
@@ -52,9 +52,9 @@ package struct ResourceErasure {
   }
 
   /// Call it after the charts are deleted. `remains` has sentences on what PostgreSQL keeps.
-  package func run(purge: @escaping LogErasure.Purge) async throws -> (tally: Tally, remains: [String]) {
+  package func run() async throws -> (tally: Tally, remains: [String]) {
     let tally = try await commit()
-    let log = try await LogErasure(store, purge: purge)
+    let log = try await LogErasure(store)
     let remains = try await log.finish()
     try await log.deleteOrphans(with: traces.isNamed)
     return (tally, remains)

@@ -8,21 +8,16 @@ internal import StoreSupport
 ///
 /// Each step may be repeated, and may run in several processes at once.
 package struct LogErasure {
-  /// Ends the time for which the bucket's store keeps the bytes of deleted objects with these keys.
-  package typealias Purge = (_ keys: (String) -> Bool) async throws -> Void
-
   /// The log is read once for this many objects.
   private static let objectsAtOnce = 100_000
 
   private let store: ResourceStore
   private let origin: String
-  private let purge: Purge
 
   private var log: CommitLog { store.log }
 
-  package init(_ store: ResourceStore, purge: @escaping Purge = { _ in }) async throws {
+  package init(_ store: ResourceStore) async throws {
     self.store = store
-    self.purge = purge
     origin = try await store.log.head().value.origin
   }
 
@@ -30,12 +25,10 @@ package struct LogErasure {
   package func finish() async throws -> [String] {
     let open = try await log.catalogue.all(log.openErasures)
     if open.isEmpty { return [] }
-    var rewritten: Set<String> = []
     for erasure in open {
       let entries = try await log.entries(of: log.commit(of: erasure.value.number), origin: origin)
-      rewritten.formUnion(try await blank(entries.flatMap { $0.erased ?? [] }))
+      try await blank(entries.flatMap { $0.erased ?? [] })
     }
-    try await purge { key in rewritten.contains(String(key.prefix { $0 != CommitBody.rewriteMark })) }
     try await store.fillIndex()
     let scrub = store.stores.scrub(origin: origin)
     try await scrub.dropOutdated()
@@ -65,26 +58,21 @@ package struct LogErasure {
         try await store.write { $0.erase([]) }
         _ = try await removeUsed(from: &orphans, after: count)
         for key in orphans { try await log.bucket.delete(key) }
-        try await purge(orphans.contains)
       }
       position = isLast ? nil : objects.last?.name
     }
   }
 
-  /// Returns how the keys of the rewritten commits' objects begin.
-  private func blank(_ numbers: [Int]) async throws -> Set<String> {
-    var keys: Set<String> = []
+  private func blank(_ numbers: [Int]) async throws {
     let erased = Set(numbers)
     var reached = 0
     for number in numbers.sorted() where number > reached {
       try await DocumentCatalogue.retrying {
         let row = try await log.commit(of: number)
         reached = row.value.end.count
-        keys.insert(CommitLog.prefix(origin) + row.value.body.id)
         return try await log.rewrite(row, without: erased, origin: origin)
       }
     }
-    return keys
   }
 
   /// Returns how far it has read the log.
