@@ -20,7 +20,7 @@ import Testing
 
 private struct ChartModel {
   enum Step: CaseIterable {
-    case order, scan, report, correctProcedure, cancelResult, rename, merge, move, pay
+    case order, scan, report, correctProcedure, cancelResult, rename, merge, move, pay, erase
   }
 
   struct Examination {
@@ -32,6 +32,7 @@ private struct ChartModel {
     var text: String?
     var hasImages = false
 
+    var visit: String { Department.visit("V\(number)") }
     var procedure: String { "\(side)^Knee \(side)" }
   }
 
@@ -41,6 +42,8 @@ private struct ChartModel {
   private var visitors = (1...5).map { Department.Visitor(number: "10\($0)") }
   /// Those that no merge has retired.
   private var living = Array(0..<5)
+  /// For each visitor, the one whose chart has it now.
+  private var survivors = Array(0..<5)
   private var examinations: [Examination] = []
   private var orderCount = 0
   /// The code of each paid entry, by its id.
@@ -59,6 +62,7 @@ private struct ChartModel {
     steps.append("\(step) \(place)")
     if step == .scan { return try await scan(place) }
     if step == .pay { return pay(place) }
+    if step == .erase { return try await erase() }
     if random.chance(1, in: 5) {
       let fault = pick([MemoryRecords.Fault.lostAnswer, .refusal])
       department.store.faults.withLock { $0 = [fault] }
@@ -90,7 +94,7 @@ private struct ChartModel {
     let examination = Examination(number: "\(orderCount)", owner: pick(living))
     examinations.append(examination)
     return try await department.send(
-      "ORM^O01", visitors[examination.owner], Department.visit("V\(orderCount)"), "ORC|NW||\(orderCount)",
+      "ORM^O01", visitors[examination.owner], examination.visit, "ORC|NW||\(orderCount)",
       Department.request(examination.number, examination.procedure))
   }
 
@@ -104,8 +108,9 @@ private struct ChartModel {
     examination.text = text
     examination.state = .completed
     examinations[place] = examination
-    return try await department.report(
-      examination.number, for: visitors[examination.owner], text, as: status, on: examination.procedure)
+    return try await department.send(
+      "ORU^R01", visitors[examination.owner], examination.visit,
+      Department.request(examination.number, examination.procedure, result: status), "OBX|1|TX|REPORT||\(text)")
   }
 
   private mutating func cancelResult(_ place: Int) async throws -> [String] {
@@ -124,6 +129,7 @@ private struct ChartModel {
     let old = pick(living)
     living.removeAll { $0 == old }
     let survivor = pick(living)
+    survivors = survivors.map { $0 == old ? survivor : $0 }
     for place in examinations.indices where examinations[place].owner == old { examinations[place].owner = survivor }
     return try await department.send("ADT^A40", visitors[survivor], "MRG|\(visitors[old].number)^^^WARD^MR")
   }
@@ -133,10 +139,11 @@ private struct ChartModel {
     let wrong = visitors[examination.owner]
     examinations[place].owner = pick(living.filter { $0 != examination.owner })
     let right = visitors[examinations[place].owner]
-    if department.order(examination.number)?.encounterId != nil, random.chance(1, in: 2) {
+    if random.chance(1, in: 2) {
       return try await department.move(examination.number, from: wrong, to: right)
     }
-    return try await department.send("ADT^A45", right, "MRG|\(wrong.number)^^^WARD^MR", "ORC|XO||\(examination.number)")
+    return try await department.send(
+      "ADT^A45", right, "MRG|\(wrong.number)^^^WARD^MR", examination.visit, "ORC|XO||\(examination.number)")
   }
 
   private mutating func scan(_ place: Int) async throws {
@@ -153,6 +160,30 @@ private struct ChartModel {
       department.write(charge.key, "cashier", .text("desk 2"))
       payments[charge.id] = charge.procedureCode
     }
+  }
+
+  /// The numbers then begin new patients.
+  private mutating func erase() async throws {
+    let erased = pick(living)
+    guard let id = department.patient(visitors[erased].number)?.patientID else { return }
+    let own = charts(of: erased)
+    let others = department.store.items.withLock { $0 }.filter { $0.key.patient.map(own.contains) == false }
+    for charge in department.all(Charge.self) where charge.patientID == id { payments[charge.id] = nil }
+    let erasure = PatientErasure(of: id, in: department.table)
+    let fault = pick([MemoryRecords.Fault.lostAnswer, .refusal])
+    department.store.faults.withLock { $0 = [fault] }
+    do { try await erasure.run() } catch { try await erasure.run() }
+    let left = department.store.items.withLock { $0 }
+    #expect(left.filter { $0.key.patient != nil } == others, run)
+    examinations.removeAll { $0.owner == erased }
+    for visitor in visitors.indices where survivors[visitor] == erased {
+      survivors[visitor] = visitor
+      if visitor != erased { living.append(visitor) }
+    }
+  }
+
+  private func charts(of owner: Int) -> [String] {
+    visitors.indices.filter { survivors[$0] == owner }.compactMap { department.patient(visitors[$0].number)?.patientID }
   }
 
   func check() throws {
