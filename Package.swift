@@ -635,7 +635,7 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
       ] + indirect,
       swiftSettings: settings + unoptimised, linkerSettings: staticRuntime),
   ]
-  fuzzed += ["FHIRAPI", "ImageAPI", "PostgreSQL", "S3API"]
+  fuzzed += ["FHIRAPI", "ImageAPI", "PostgreSQL", "S3API", "TimeZones"]
   fuzzSettings = [.define("GANTRY_RADIOLOGY")]
 }
 

@@ -2,6 +2,7 @@
   import FHIRModel
   import Items
   import PostgreSQL
+  import TimeZones
   import WebService
 
   @testable import FHIRAPI
@@ -33,7 +34,7 @@
       rows.add(resource, key: ResourceKey(resource["resourceType"]?.text ?? "", "a"), serial: 1)
       _ = try ResourceSubset(summary: "true", elements: nil, type: nil).apply(to: resource)
       for entry in resource["entry"]?.elements ?? [] {
-        _ = try? FHIRRequest(entry: entry, at: "entry", base: base).condition?.query(base: base)
+        _ = try? FHIRRequest(entry: entry, at: "entry", base: base).condition?.query(base: base, zone: .utc)
       }
       let relinked = Definitions.r4.replacingLinks(in: resource) { link, _ in link }
       try demand(try JSONValue(parsing: relinked.serialized) == resource, "a resource is stored as it was sent")
