@@ -84,7 +84,7 @@ class Site(Department):
         """The UIDs of the studies that QIDO-RS finds."""
         return [each["0020000D"]["Value"][0] for each in self.service.web.search_for_studies(search_filters=filters)]
 
-    def file(self, instance, syntax="1.2.840.10008.1.2.1"):
+    def retrieved(self, instance, syntax="1.2.840.10008.1.2.1"):
         url = "{}/studies/{}/series/{}/instances/{}".format(self.service.url, *uids(instance))
         answer = requests.get(url, headers={"Accept": f"application/dicom; transfer-syntax={syntax}"}, timeout=60)
         return pydicom.dcmread(io.BytesIO(answer.content))
@@ -100,7 +100,7 @@ class Site(Department):
         ]
         sets = [pydicom.Dataset.from_json({tag: each[tag] for tag in each if tag < "0011"}) for each in answers]
         names = "PatientID", "PatientName", "PatientBirthDate", "PatientSex"
-        said = {tuple(str(each.get(name, "")) for name in names) for each in [*sets, self.file(instance), self.file(instance, "*")]}
+        said = {tuple(str(each.get(name, "")) for name in names) for each in [*sets, self.retrieved(instance), self.retrieved(instance, "*")]}
         wanted = {"filters": [{"operator": "EQUAL", "values": [{"DICOMSeriesInstanceUID": own[1]}]}]}
         (summary,) = aws.search_image_sets(datastoreId=DEFAULT_DATASTORE, searchCriteria=wanted)["imageSetsMetadataSummaries"]
         said.add(tuple(summary["DICOMTags"].get("DICOM" + name.replace("ID", "Id"), "") for name in names))
@@ -322,7 +322,7 @@ def test_answers_follow_corrections_and_files_stay(site):
     site.expect(own, mrn)
     site.accept(report(mrn, "F", "Clear", "0900"))
     assert site.patients(first) == {(mrn, "EXAMPLE^ADA", "19700102", "F")}
-    assert "OriginalAttributesSequence" not in site.file(first)
+    assert "OriginalAttributesSequence" not in site.retrieved(first)
 
     site.accept(message("ADT^A08", pid(mrn, "Łoś^Ada||19700102|F"), at="1000"))
     site.send(own | {"PatientName": "Łoś^Ada", "SpecificCharacterSet": "ISO_IR 192"})
@@ -334,7 +334,7 @@ def test_answers_follow_corrections_and_files_stay(site):
     assert site.found(PatientID=renumbered, PatientName="łoś*", PatientSex="O") == [first.StudyInstanceUID]
     assert site.found(PatientID=mrn) == site.found(AccessionNumber=f"A{mrn}", PatientName="Example*") == []
 
-    served = site.file(first)
+    served = site.retrieved(first)
     assert (served.StudyDescription, served.PatientAge, served.PixelData) == ("Schädel", "", first.PixelData)
     (change,) = served.OriginalAttributesSequence
     assert change.ReasonForTheAttributeModification == "COERCE"
@@ -353,7 +353,7 @@ def test_a_moved_study_is_found_only_under_its_new_patient(site):
     site.review("--assign", uid, "--patient", right, "--order", f"A{right}", "--force")
     eventually(lambda: site.patients(first), {(right, "Other^Bob", "19700102", "F")})
     assert [site.found(PatientID=each) + site.found(AccessionNumber=f"A{each}") for each in (wrong, right)] == [[], [uid, uid]]
-    assert not site.file(first).OtherPatientNames
+    assert not site.retrieved(first).OtherPatientNames
     site.service.web.delete_study(uid)
     index = site.table.meta.client.get_paginator("scan").paginate(TableName=f"{site.folder.name}-images", ConsistentRead=True)
     assert [item for item in index.search("Items") if item["PK"].startswith("studies/") and uid in item["SK"]] == []
@@ -394,10 +394,10 @@ def test_a_doubtful_series_waits_by_itself_and_a_person_accepts_it(site):
     (entry,) = [row for row in json.loads(site.review("--json"))["studies"] if row["dicomStudyUid"] == uid]
     assert "another name" in entry["explanation"] and stray.SeriesInstanceUID in entry["seriesUids"]
     (opened,) = web.search_for_instances(uid, stray.SeriesInstanceUID)
-    assert opened["00100010"]["Value"][0]["Alphabetic"] == site.file(stray).PatientName == "Other^Bob"
+    assert opened["00100010"]["Value"][0]["Alphabetic"] == site.retrieved(stray).PatientName == "Other^Bob"
     assert "Example, Ada" in site.review("--accept", entry["studyId"])
     eventually(counts, [3, 3, 3, 1])
-    assert site.file(stray).PatientName == "Example^Ada"
+    assert site.retrieved(stray).PatientName == "Example^Ada"
     site.review("--undo", entry["studyId"])
     eventually(counts, [1, 1, 1, 0])
     web.delete_study(uid)
@@ -439,7 +439,7 @@ def test_a_series_goes_on_under_the_survivor_and_an_update_is_matched_again(site
         )
 
     update("1", PatientID=old, PatientSex="M")
-    assert site.file(first).PatientID == survivor
+    assert site.retrieved(first).PatientID == survivor
     update("2", PatientID=other)
     site.expect(own, other)
     eventually(lambda: site.patients(second), {(other, "EXAMPLE^ADA", "19700102", "F")})
