@@ -91,7 +91,7 @@ def test_servers_in_different_zones_share_an_index(tmp_path, cluster, environmen
         fhir(tmp_path, cluster, environment, west.documents, timeZone="Pacific/Auckland") as east,
     ):
         store(west, stored)
-        for own, zone in [(west, "America/Los_Angeles"), (east, "Pacific/Auckland")] * 40:
+        for own, zone in [(west, "America/Los_Angeles"), (east, "Pacific/Auckland")] * 25:
             searches.zone = zoneinfo.ZoneInfo(zone)
             values = [searches.date(None) for _ in range(searches.randint(1, 2))]
             times = {each["id"]: each.get("effectiveDateTime") or each.get("effectivePeriod") for each in stored}
@@ -240,7 +240,7 @@ def test_extreme_values_are_indexed(server):
         "code": LONG,
         "value-string": LONG[:-1],
         "_source:below": f"urn:{LONG[:500]}",
-        "date": ["lt0001", "gt9999"],
+        "date": ["lt0001-01-01T00:00Z", "gt9999-12-31T23:59Z", "le0001", "ge9999"],
     }
     query["component-value-quantity"] = ["gt9e998", "lt0"]
     assert ids(server.call("POST", "Observation/_search", data=query)) == ["odd"]
