@@ -87,6 +87,7 @@ class Site(Department):
     def retrieved(self, instance, syntax="1.2.840.10008.1.2.1"):
         url = "{}/studies/{}/series/{}/instances/{}".format(self.service.url, *uids(instance))
         answer = requests.get(url, headers={"Accept": f"application/dicom; transfer-syntax={syntax}"}, timeout=60)
+        assert answer.ok, answer.text
         return pydicom.dcmread(io.BytesIO(answer.content))
 
     def patients(self, instance):
