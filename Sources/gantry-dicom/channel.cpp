@@ -10,7 +10,8 @@
 
 namespace {
 
-constexpr uint32_t partsMax = 8;
+// A request has three parts for each attribute that it replaces.
+constexpr uint32_t partsMax = 4096;
 // Smaller parts leave together, so that the service wakes once for them.
 constexpr size_t gatheredBytesMax = 32 << 10;
 
