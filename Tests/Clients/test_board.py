@@ -199,6 +199,7 @@ def test_allergies_and_a_death_are_plain_to_see(department: Department, page: Wi
     department.order("HIVES1", "Falk^Ida")
     reason = [segment("ORC", {1: "XO", 2: "O-HIVES1"}), "DG1|1||R51^Headache^I10"]
     department.send("ORM^O01", "HIVES1", "Falk^Ida", "AL1|1||NKDA", *reason, minute=1)
+    page.expect(".name", "Falk, Ida")
     page.press(DOWN + ENTER)
     page.expect(".allergies bdi", "NKDA")
     page.expect("blockquote", "Headache (R51)")
