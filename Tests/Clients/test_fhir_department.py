@@ -70,6 +70,8 @@ def move(mrn, right):
 
 
 def allergy(patient, text="Iohexol", **more):
+    active = {"system": "http://terminology.hl7.org/CodeSystem/allergyintolerance-clinical", "code": "active"}
+    more["clinicalStatus"] = {"coding": [active]}
     return {"resourceType": "AllergyIntolerance", "patient": {"reference": patient}, "code": {"text": text}} | more
 
 
