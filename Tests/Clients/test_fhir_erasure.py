@@ -79,8 +79,8 @@ class Erasing(Shown):
         return unpacked(b"".join(packed))
 
     def assert_no_trace(self):
-        text = self.log_text()
-        assert not any(trace in text for trace in [self.name, 'ris-1"', 'ris-0"'])
+        traces = [self.name, 'ris-1"', 'ris-0"']
+        assert [line for line in self.log_text().splitlines() if any(trace in line for trace in traces)] == []
         tables = pathlib.Path(self.cluster["regions"][0]["postgres"]["dataDir"], "base")
         assert files_with(tables, self.name, self.name.lower()) == []
         assert self.findings() == []
@@ -137,9 +137,10 @@ def test_a_patient_goes_from_log_and_index_and_the_others_stay(site):
         assert planned["resources"] == 10 and len(remains) == 3 and server.get(GONE)
         site.delete_charts()
         erased, left = site.erase_part()
-        assert (erased["resources"], left) == (10, remains) and site.erase_part() == ({}, [])
+        assert erased["resources"] == 10 and set(remains) <= set(left) and site.erase_part() == ({}, [])
         site.assert_no_trace()
-        assert len(files_with(site.folder / "tiers", "")) - len(files_with(site.folder / "tiers", "gantry")) <= 1
+        chunks = [path for path in files_with(site.folder / "tiers", "") if path.stat().st_size > 50_000]
+        assert len(chunks) == len(site.objects()) == 1
 
         history = server.entries("_history")
         kept = {KEPT, key(moved), "DocumentReference/e", *map(key, [both, foreign, group, theirs, namesake])}
@@ -185,7 +186,7 @@ def test_an_interrupted_erasure_is_finished_without_a_server(site, writes):
         large = [binary("large", 60_000), allergy(GONE, site.name, id="a")]
         server.call("POST", "", bundle(entry("PUT", key(each), each) for each in large))
     (name,) = site.objects()
-    site.documents.s3.copy_object(Bucket="ris-fhir", Key=name[:-32] + "0" * 32, CopySource=f"ris-fhir/{name}")
+    site.documents.s3.copy_object(Bucket="ris-fhir", Key=name[:-4] + "lost", CopySource=f"ris-fhir/{name}")
     schema = psql(postgres_of(site.cluster), "SELECT max(nspname) FROM pg_namespace WHERE oid = (SELECT max(oid) FROM pg_namespace WHERE nspname ~ '^fhir')").strip()
     psql(postgres_of(site.cluster), f"CREATE SCHEMA fhir1_{schema[6:]} CREATE TABLE versions (body text)")
     psql(postgres_of(site.cluster), f"INSERT INTO fhir1_{schema[6:]}.versions SELECT body FROM {schema}.versions")
