@@ -1,5 +1,4 @@
 internal import Bytes
-internal import FHIRKit
 internal import FHIRModel
 internal import FHIRSearch
 internal import FHIRStore
@@ -27,9 +26,6 @@ struct FHIRRequest {
   init(_ interaction: Interaction, path: [String: String], query: SearchQuery.Parameters) throws {
     (type, id, version, member) = (path["type"], path["id"], path["version"], path["member"])
     (self.interaction, self.query) = (interaction, query.filter { $0.name != "_format" && $0.name != "_pretty" })
-    if path.values.contains(where: ["$expunge", "$erase", "$purge"].contains) {
-      throw FHIRRefusal.unsupported("This operation is not served here. \(FHIRSettings.erasingAdvice)")
-    }
     if path.values.contains(where: { $0.hasPrefix("$") }) {
       throw FHIRRefusal.unsupported(
         "This operation is not served here. There are TYPE/ID/$everything and TYPE/$validate, and export jobs.")

@@ -1,4 +1,5 @@
 internal import FHIRDepartment
+internal import FHIRKit
 internal import FHIRModel
 internal import FHIRStore
 internal import Items
@@ -14,10 +15,20 @@ struct FHIRRoutes: Sendable {
 
   var all: [WebRoute] {
     ["/datastore/{datastore}/r4/", "/"].flatMap { base in
-      Interaction.all.map { interaction in
-        WebRoute(interaction.method, base + interaction.pattern.text, interaction.action) {
-          try await serve(interaction, $0)
+      Self.erasingRoutes(under: base)
+        + Interaction.all.map { interaction in
+          WebRoute(interaction.method, base + interaction.pattern.text, interaction.action) {
+            try await serve(interaction, $0)
+          }
         }
+    }
+  }
+
+  /// Other servers erase a resource by these operations.
+  private static func erasingRoutes(under base: String) -> [WebRoute] {
+    ["$expunge", "$erase"].map { operation in
+      WebRoute("POST", "\(base){type}/{id}/\(operation)", "DeleteResource") { _ in
+        throw FHIRRefusal(405, "not-supported", "This operation is not served. \(FHIRSettings.erasingAdvice)")
       }
     }
   }
