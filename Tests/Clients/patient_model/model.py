@@ -33,11 +33,13 @@ class Exam:
 
     @property
     def report(self):
-        return ["FINAL", "AMENDED"][len(self.texts) > 1] if self.texts else None
+        if not self.texts:
+            return None
+        return "AMENDED" if len(self.texts) > 1 or self.status == "CANCELLED" else "FINAL"
 
     @property
     def text(self):
-        """A withdrawn report keeps its status, but has no text."""
+        """A withdrawn report has no text."""
         return self.texts[-1] if self.status == "COMPLETED" else None
 
 

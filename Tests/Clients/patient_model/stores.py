@@ -4,7 +4,7 @@ import collections
 import re
 
 from test_filing import poppler
-from waiting import until
+from waiting import eventually, until
 
 # By the kind of fact. `own` has the model's ids and numbers.
 QUERIES = {
@@ -27,15 +27,19 @@ class Stores:
         self.version = 0
         self.cards = {}
 
-    def compare(self, names=("sql", "pdfs", "fhir", "dicomweb", "board"), seconds=60):
-        for name in names:
-            expected = collections.Counter(getattr(self.model, name)())
+    def compare(self, names=("sql", "pdfs", "fhir", "dicomweb", "board")):
+        """Waits until each store has agreed with the model."""
+        left = dict.fromkeys(names)
 
-            def difference(name=name, expected=expected):
-                shown = collections.Counter(getattr(self, name)())
-                return shown != expected and f"{name} lacks {list(expected - shown)} and has {list(shown - expected)}"
+        def differences():
+            for name in list(left):
+                expected, shown = (collections.Counter(getattr(side, name)()) for side in (self.model, self))
+                left[name] = f"{name} lacks {list(expected - shown)} and has {list(shown - expected)}"
+                if shown == expected:
+                    del left[name]
+            return list(left.values())
 
-            until(difference, seconds, accepts=lambda found: not found)
+        eventually(differences, [], seconds=20)
 
     def watch(self):
         """As an open page does. It also fills the board's cache."""
