@@ -74,7 +74,11 @@ package struct ReportFiler: Sendable {
   private func write(_ sheet: ReportSheet, to pdf: ChartDocument) async throws {
     if pdf.sheetDigest != sheet.digest {
       let file = DocumentFile(try print(sheet))
-      let key = file.describe(in: pdf, kind: DocumentKind.report.rawValue, bucket: bucket)
+      let kind = DocumentKind.report.rawValue
+      // A merge or a move may come between object and item. The next attempt must replace that object.
+      let origin = RecordKey(patient: sheet.report.movedFrom ?? pdf.patientID, pdf.key.sort)
+      pdf.objectKey = pdf.objectKey ?? DocumentFile.objectKey(for: origin, kind: kind, format: file.format)
+      let key = file.describe(in: pdf, kind: kind, bucket: bucket)
       try await bucket.put(file, at: key)
       // An erasure may have passed this key meanwhile. Filing has no right to delete.
       if try await table.hasErased(sheet.patient) { return try await bucket.put(DocumentFile([]), at: key) }

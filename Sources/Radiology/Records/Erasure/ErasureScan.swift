@@ -75,7 +75,7 @@ struct ErasureScan {
     // A PDF is written before its item, and a crash or a merge may have come between.
     for report in items.all(Report.self) {
       for text in SignedReport.history(of: report, versions: items.versions(of: report)) {
-        for owner in survey.charts {
+        for owner in survey.charts.union([report.movedFrom ?? chart]) {
           survey.files.insert(.init(bucket: nil, key: Self.pdfKey(text.documentSort(report: report.id), of: owner)))
         }
       }
@@ -94,7 +94,7 @@ struct ErasureScan {
     if hasMoved, let order = Order(ofKind: item) { movedOrders.insert(order.id) }
     guard let key = document.objectKey else { return }
     let shared = [document.bucket, nil].compactMap { survey.files.remove(.init(bucket: $0, key: key)) }
-    // An order may have moved several times. A PDF's key tells in which chart it was written.
+    // An order may have moved several times. The key of an earlier release's PDF tells in which chart it was written.
     let wasFiledHere = survey.charts.contains { key == Self.pdfKey(item.key.sort, of: $0) }
     if hasMoved || wasFiledHere || !shared.isEmpty { survey.movedDocuments.insert(item.key) }
   }
