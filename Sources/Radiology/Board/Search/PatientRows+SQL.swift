@@ -1,6 +1,9 @@
 internal import Sink
 
 extension PatientRows {
+  /// An erasure leaves a blank row `p` for the ledger to refer to.
+  private static let isKept = "p.mrn IS DISTINCT FROM 'erased-' || left(md5(p.patient_id::text), 13)"
+
   /// Takes the search text. Whole numbers come before parts of names. Only a text with a digit reads all items.
   static let matching = """
     WITH words AS (
@@ -21,8 +24,9 @@ extension PatientRows {
         FROM patient OFFSET 0) p
       WHERE strpos(line, words[1]) > 0 AND NOT EXISTS (SELECT FROM unnest(words) word WHERE strpos(line, word) = 0)
     )
-    SELECT f.id FROM found f JOIN patient p ON p.patient_id::text = f.id GROUP BY f.id, last_name, first_name
-    ORDER BY min(f.rank), last_name, first_name, f.id LIMIT \(BoardLimits.foundPatientsMax + 1)
+    SELECT f.id FROM found f JOIN patient p ON p.patient_id::text = f.id WHERE \(isKept)
+    GROUP BY f.id, last_name, first_name ORDER BY min(f.rank), last_name, first_name, f.id
+    LIMIT \(BoardLimits.foundPatientsMax + 1)
     """
 
   /// Takes ids as a JSON array.
@@ -38,7 +42,7 @@ extension PatientRows {
         FROM radiology_order o \(item(of: "radiology_order", "o.order_id")) WHERE o.patient_id = p.patient_id
         ORDER BY o.created_at DESC, o.order_id LIMIT \(BoardLimits.foundOrdersMax + 1))))
     FROM patient p \(item(of: "patient", "p.patient_id"))
-    WHERE p.patient_id::text = ANY(ARRAY(SELECT json_array_elements_text($1::json)))
+    WHERE p.patient_id::text = ANY(ARRAY(SELECT json_array_elements_text($1::json))) AND \(isKept)
     """
 
   private static func item(of table: String, _ key: String) -> String {
