@@ -23,7 +23,7 @@ class Patient:
 class Exam:
     accession: str
     patient: Patient
-    visit: str | None
+    visit: str
     code: str
     study: str
     status: str = "PENDING"
@@ -144,11 +144,9 @@ class Model:
 
     def pdfs(self):
         for exam in self.kept:
-            yield from ((exam.patient.mrn, exam.accession, text, "SUPERSEDED") for text in exam.texts[:-1])
-            if exam.status == "CANCELLED":
-                yield exam.patient.mrn, exam.accession, exam.texts[-1], "WITHDRAWN"
-            elif exam.report:
-                yield exam.patient.mrn, exam.accession, exam.text, exam.patient.name, exam.code
+            for text in exam.texts:
+                details = [exam.patient.name, exam.code] if text == exam.text else ["outdated"]
+                yield exam.patient.mrn, exam.accession, text, *details
 
     def fhir(self):
         statuses = {"COMPLETED": "completed", "CANCELLED": "revoked"}

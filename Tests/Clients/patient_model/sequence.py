@@ -54,7 +54,7 @@ class Sequence:
         """Unique in the cluster, and no part of another one."""
         return f"{prefix}{self.seed}x{next(self.numbers)}x"
 
-    def exam(self, fits):
+    def exam(self, fits=bool):
         exams = [each for each in self.model.kept if fits(each)]
         return self.random.choice(exams) if exams else None
 
@@ -98,7 +98,7 @@ class Sequence:
 
     def order(self, patient=None):
         patient = patient or self.patient()
-        visits = [exam.visit for exam in self.model.exams if exam.patient is patient and exam.visit]
+        visits = [exam.visit for exam in self.model.exams if exam.patient is patient]
         # A visit with many orders is too large for one move.
         visit = self.random.choice([self.new("V"), *(each for each in visits if visits.count(each) == 1)])
         exam = Exam(self.new("A"), patient, visit, self.new("X"), f"2.25.{self.seed}.{next(self.numbers)}")
@@ -172,19 +172,19 @@ class Sequence:
         return f"{patient.mrn} {name}"
 
     def move_visit(self):
-        if exam := self.exam(lambda each: each.visit):
+        if exam := self.exam():
             return self.move([each for each in self.model.exams if each.visit == exam.visit], f"||||{exam.visit}")
 
     def move_order(self):
-        if exam := self.exam(lambda each: True):
-            exam.visit = None
-            return self.move([exam], "", f"ORC|XO|P{exam.accession}^HIS")
+        if exam := self.exam():
+            exam.visit = self.new("V")
+            return self.move([exam], "", segment("PV1", f2="O", f19=exam.visit), f"ORC|XO|P{exam.accession}^HIS")
 
-    def move(self, exams, visit, *orders):
+    def move(self, exams, visit, *segments):
         wrong = exams[0].patient
         right = self.patient(besides=wrong)
         self.await_images(wrong)
-        self.send("ADT^A45", right, f"MRG|{wrong.mrn}^^^GENERAL^MR{visit}", *orders)
+        self.send("ADT^A45", right, f"MRG|{wrong.mrn}^^^GENERAL^MR{visit}", *segments)
         for exam in exams:
             self.model.move(exam, right)
         return f"{' '.join(exam.accession for exam in exams)} from {wrong.mrn} to {right.mrn}"

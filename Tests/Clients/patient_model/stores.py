@@ -60,7 +60,7 @@ class Stores:
             if "mergedInto" not in found:
                 yield "found", found["mrn"], found["lastName"]
             for order in found["orders"]:
-                yield "found order", found["mrn"], order["accessionNumber"], order["procedureCode"], order["orderStatus"]
+                yield "found order", found["mrn"], order.get("accessionNumber"), order["procedureCode"], order["orderStatus"]
         for patient in self.model.patients:
             card = self.cards.get(patient.id, {})
             for order in card.get("orders", []):
@@ -90,7 +90,8 @@ class Stores:
                 status = facts["Status"].split(",")[0]
                 current = facts["Patient"].split(",")[0], facts["Procedure"].split(", ")[-1]
                 impression = re.search(r"^Impression\n(.*)", text, re.MULTILINE)[1]
-                details = current if status in ("FINAL", "CORRECTED") else [status]
+                # A version of a withdrawn report says SUPERSEDED only if filing saw it replaced before that.
+                details = ["outdated"] if status in ("SUPERSEDED", "WITHDRAWN") else current
                 yield facts["Record number"].split(",")[0], facts["Accession"], impression, *details
 
     def pdf_text(self, key, tag):
