@@ -30,5 +30,5 @@ def test_a_check_finds_an_earlier_patient_and_a_start_mends_it(tmp_path):
             site.check("--repair")
             site.check()
             assert site.send(merge(chart.mrn, survivor)).startswith("AA")
-        eventually(lambda: [names(chart.mrn), names(survivor)], [[], ["Example^Ada"]])
+        eventually(lambda: [names(chart.mrn), names(survivor)], [[], ["EXAMPLE^ADA"]])
         assert "SearchDICOMStudies" in site.local.attempt("audit", "who", survivor).stdout
