@@ -36,8 +36,16 @@ regions: [{name: us-east-1, shards: 1, replication: 1, nodes: [{name: n1}], coor
 tables:
   - TableName: ris-patient-tracking
     BillingMode: PAY_PER_REQUEST
-    AttributeDefinitions: [{AttributeName: PK, AttributeType: S}, {AttributeName: SK, AttributeType: S}]
+    AttributeDefinitions:
+      - {AttributeName: PK, AttributeType: S}
+      - {AttributeName: SK, AttributeType: S}
+      - {AttributeName: GSI1PK, AttributeType: S}
+      - {AttributeName: GSI1SK, AttributeType: S}
     KeySchema: [{AttributeName: PK, KeyType: HASH}, {AttributeName: SK, KeyType: RANGE}]
+    GlobalSecondaryIndexes:
+      - IndexName: GSI1-StatusBoard
+        KeySchema: [{AttributeName: GSI1PK, KeyType: HASH}, {AttributeName: GSI1SK, KeyType: RANGE}]
+        Projection: {ProjectionType: ALL}
     StreamSpecification: {StreamEnabled: true, StreamViewType: NEW_AND_OLD_IMAGES}
 postgres: {name: postgres, standby: spare}
 sink: {table: ris-patient-tracking, mapping: ris}
@@ -153,7 +161,7 @@ def forms_of(content):
     yield content
     if content.startswith(b"GDC\1%PDF") and b"/Font" in content:
         yield poppler(content[8:], "pdftotext", "-", "-")
-    for start in re.finditer(b"\x28\xb5\x2f\xfd", content):
+    for start in re.finditer(rb"\x28\xb5\x2f\xfd", content):
         yield subprocess.run(["zstd", "-dq"], input=content[start.start() :][: 1 << 20], capture_output=True).stdout
     for start in re.finditer(b"\x1f\x8b\x08", content):
         try:
@@ -185,7 +193,7 @@ def test_after_a_compaction_the_name_is_only_in_the_listed_files(site):
     site.imports.upload({key: series(**label)[0] for key, label in files.items()})
     job = site.imports.start()
     site.imports.ended(job)
-    site.sql("ALTER TABLE patient ADD COLUMN note text; UPDATE patient SET note = last_name; ANALYZE")
+    site.sql("ALTER TABLE patient ADD COLUMN note text; UPDATE patient SET note = last_name; ANALYZE patient, gantry_mirror")
     assert {path.relative_to(data).parts[0] for path in files_naming(data, name)} >= {"n1", "documents", "postgres", "spare"}
     assert "--id" in site.local.attempt("patient", "erase", "Z2").stderr
 
@@ -200,3 +208,44 @@ def test_after_a_compaction_the_name_is_only_in_the_listed_files(site):
 
     eventually(unlisted, [])
     assert site.local.run("cluster", "check")["consistent"]
+
+
+@pytest.mark.long
+def test_what_another_patient_has_stays_and_stopped_followers_bring_nothing_back(site):
+    wrong, right = site.examine("W1", "Wrongly^Walt"), site.examine("R1", "Rightly^Rita")
+    visit = segment("PV1", f2="O", f19="V1")
+    walt, rita = pid("W1", "Wrongly^Walt||19700102|F"), pid("R1", "Rightly^Rita||19700102|F")
+    assert site.send(message("ORM^O01", walt, visit, "ORC|XO|PW1^HIS", segment("OBR", f2="PW1^HIS"), at="1000")) == "AA"
+    assert site.send(message("ADT^A45", rita, "MRG|W1^^^GENERAL^MR||||V1", visit, at="1010")) == "AA"
+    # Each has a series in a study of the other.
+    uids = {item["accessionNumber"]: item["dicomStudyUid"] for item in site.items() if item["SK"].startswith("IMAGES#")}
+    assert stow(site.images, series(**study("W1", PatientName="Wrongly^Walt", StudyInstanceUID=uids["AR1"]))).ok
+    assert stow(site.images, series(**study("T1", PatientName="Third^Tom", StudyInstanceUID=uids["AR1"]))).ok
+    eventually(lambda: len([item for item in site.items() if "seriesUids" in item]), 2)
+    site.sql("CREATE TABLE letter (patient_id text REFERENCES patient ON DELETE CASCADE)")
+    site.sql(f"INSERT INTO letter VALUES ('{wrong}'), ('{right}')")
+    assert site.local.run("cluster", "check")["consistent"]
+    before, ledger = site.view_of(right), site.sql("SELECT * FROM billing_ledger ORDER BY 1")
+
+    site.local.run("cluster", "stop", "sink")
+    assert "sink is down" in site.local.attempt("patient", "erase", "W1").stderr
+    site.local.run("cluster", "start", "sink")
+    site.killed_erasure("W1", after="erasing the copies")
+    assert "partly erased" in site.local.attempt("cluster", "check", "--wait", 1).stdout
+    site.local.run("patient", "erase")
+    assert site.view_of(right) == before
+    assert [item["lastName"] for item in site.items() if "seriesUids" in item] == ["Third"]
+    (again,) = site.local.run("patient", "erase", "--id", wrong)["patients"]
+    assert len([name for rest in again["remains"] if rest["place"] == "moved" for name in rest["names"]]) >= 3
+
+    followers = ["filing", "imaging", "fhir"]
+    for name in followers:
+        site.local.run("cluster", "stop", name)
+    (report,) = site.local.run("patient", "erase", "R1")["patients"]
+    for name in followers:
+        site.local.run("cluster", "start", name)
+    assert [len(rest["names"]) for rest in report["remains"] if rest["place"] == "images"] == [1]
+    assert site.local.run("cluster", "check")["consistent"]
+    answers = requests.get(f"{site.images}/series").text + json.dumps(site.fhir.get("_history?_count=1000"))
+    assert "Third" in answers and not re.search("Wrongly|Rightly", answers + str(site.items()))
+    assert site.sql("SELECT * FROM billing_ledger ORDER BY 1") == ledger and site.sql("SELECT count(*) FROM letter") == ["2"]
