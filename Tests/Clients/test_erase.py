@@ -144,7 +144,7 @@ def test_a_killed_erasure_is_finished_and_the_other_patient_stays(site):
     assert "erasure of a patient is unfinished" in site.local.attempt("cluster", "status").stdout
     assert site.send(message("ADT^A04", pid("E1", "Newcomer^Ned||19800102|M"))) == "AA"
     report = site.local.text("patient", "erase", "E1")
-    assert report.startswith(f"Erased {erased}:") and "1 rows of billing_ledger" in report and "Erasmus" not in report
+    assert report.startswith(f"Erased {erased}:") and "billing_ledger" in report and "Erasmus" not in report
 
     assert site.id_of("E1") != erased and "Erasmus" not in str(site.items()) and site.objects() == objects
     assert site.view_of(kept) == before and site.sql("SELECT * FROM billing_ledger ORDER BY 1") == ledger

@@ -39,13 +39,13 @@ struct ClusterErasure {
     }
     Terminal.note("searching the stores for \(erasure.patient)")
     survey = try await erasure.survey()
-    found.count(survey.items.count, "items of the chart", in: "table")
+    found.count(survey.items.count, "chart items", in: "table")
     found.count(survey.studies.count, "studies", in: "table")
     found.count(survey.messages.count, "kept messages", in: "table")
     found.count(survey.referenceCount, "references by number", in: "table")
     found.add(try await ask(.plan, survey))
     for mirror in mirrors { found.add(try await mirror.count(erasure.patient, survey)) }
-    found.count(try await emptyCaches(isDryRun: true), "entries of all patients", in: "cache")
+    found.count(try await emptyCaches(isDryRun: true), "cached entries, of others too", in: "cache")
     copies = try await LastingCopies(department).list()
   }
 
@@ -66,7 +66,7 @@ struct ClusterErasure {
     try await erasure.begin()
     var outcome = ErasureOutcome()
     let last = try await erasure.eraseCharts { survey in
-      Terminal.note("erasing documents and images")
+      if radiology != nil { Terminal.note("erasing documents and images") }
       let files = try await ask(.files, survey)
       outcome.add(files)
       return files.sharedStudies

@@ -41,8 +41,8 @@ struct ErasedMirror {
     outcome.count(found.items, "items with their rows", in: "mirror")
     if found.bills > 0 || found.statuses > 0 {
       outcome.keep(
-        "\(found.bills) rows of billing_ledger and \(found.statuses) of billing_ledger_audit. They have the patient's id, "
-          + "but no name", in: "ledger", until: "you delete them")
+        "rows of billing_ledger (\(found.bills)) and billing_ledger_audit (\(found.statuses)), with the patient's id but no name",
+        in: "ledger", until: "you delete them")
     }
     let log = "deleted rows in PostgreSQL's write-ahead log"
     if servers.isEmpty { outcome.keep("\(log), standbys and backups", in: "postgres", until: "your server drops them") }

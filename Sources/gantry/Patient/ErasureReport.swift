@@ -11,7 +11,7 @@ struct ErasureReport: Encodable {
     let erased: [ErasureOutcome.Share]
     let remains: [ErasureOutcome.Remainder]
 
-    var losses: [Loss] { erased.map { Loss(.delete, "\($0.count) \($0.what) (\($0.store), for \(id))", .named) } }
+    var losses: [Loss] { erased.map { Loss(.delete, "\($0.what) (\($0.store): \($0.count), for \(id))", .named) } }
   }
 
   /// As every dry run lists them.
@@ -50,7 +50,7 @@ struct ErasureReport: Encodable {
       ["  \(rest.place): \(rest.what)", "    until \(rest.until)"] + rest.names.map { "    \($0)" }
     }
     return [dryRun ? "would erase \(who):" : "Erased \(who):"]
-      + patient.erased.map { "  \($0.store): \($0.count) \($0.what)" } + [
+      + patient.erased.map { "  \($0.store): \($0.what) (\($0.count))" } + [
         dryRun ? "This would remain:" : "This remains:"
       ]
       + remains

@@ -66,13 +66,17 @@ struct LocalDepartment: Sendable {
   /// For `cluster check`. It has a line for erasures only if one is unfinished.
   func checkErasures() async -> [CheckedStore] {
     guard (try? await table.hasFittingKeys()) == true else { return [] }
-    let result = await StoreCheck(.erasures, repairs: false, waitSeconds: 0).run { check in
-      for patient in try await noteUnfinishedErasures() {
+    do {
+      let patients = try await noteUnfinishedErasures()
+      let check = StoreCheck(.erasures, repairs: false, waitSeconds: 0)
+      for patient in patients {
         check.count()
         check.add(.differs, patient, "this patient is partly erased; run: \(folder.eraseCommand)")
       }
+      return patients.isEmpty ? [] : [check.result]
+    } catch {
+      return [CheckedStore(.erasures, failure: "\(error)")]
     }
-    return result.checked == 0 && result.failure == nil ? [] : [result]
   }
 
   /// Writes an entry into the audit trail, if there is one. `audit who` finds it by any of the charts.
