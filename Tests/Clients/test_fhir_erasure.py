@@ -205,7 +205,7 @@ def test_an_interrupted_erasure_is_finished_without_a_server(site, writes):
     site.erase_part()
     site.assert_no_trace()
     with site.serve() as server:
-        assert server.get("Binary/large")["data"] == large[0]["data"]
+        assert server.send("GET", "Binary/large").content == base64.b64decode(large[0]["data"])
 
 
 @long
