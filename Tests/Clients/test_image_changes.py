@@ -2,6 +2,7 @@
 
 import concurrent.futures
 import copy
+import json
 
 import pydicom
 import pytest
@@ -130,15 +131,22 @@ def test_of_two_senders_of_one_uid_only_one_succeeds(store):
     assert sum(map(len, refused)) == len(store.web.search_for_instances()) == len(store.shown()) == 12
 
 
-def test_images_without_claims_get_them(service, store, environment):
-    (first,) = series()
-    store.add([first])
+def test_earlier_images_get_their_claims_and_rejections(service, store, environment):
+    first, wrong = series(2)
+    note = rejection(wrong, code="113000")
+    store.add([first, wrong, note])
+    # An earlier release stored a note like any instance. This one gets its title only after it is listed.
+    (row,) = [each for each in store.rows() if note.SOPInstanceUID in each["record"]["S"]]
+    title = {"0040A043": rejection(wrong).to_json_dict()["0040A043"]}
+    row["record"]["S"] = json.dumps(json.loads(row["record"]["S"]) | {"edits": json.dumps(title)})
+    service.table.put_item(TableName=service.index, Item=row)
     keys = [{"PK": {"S": "upgrades"}, "SK": {"S": "claims"}}]
     keys += [{"PK": row["PK"], "SK": row["SK"]} for row in store.rows() if row["SK"]["S"] == "claim"]
     for key in keys:
         service.table.delete_item(TableName=service.index, Key=key)
     with imaging(service.folder, environment, service.documents):
-        eventually(lambda: sum(row["SK"]["S"] == "claim" for row in store.rows()), 1)
+        eventually(lambda: '"isDone":true' in str(service.table.get_item(TableName=service.index, Key=keys[0])), True)
+    assert store.shown() == names(first)
     assert len(store.send(changed(first, StudyInstanceUID="1.2"))) == 1
 
 
