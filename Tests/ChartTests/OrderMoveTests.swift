@@ -53,6 +53,9 @@ import Testing
     #expect(try await department.send("ADT^A45", right, "MRG|1^^^WARD^MR", "ORC|XO||2") == [])
     #expect(kinds(of: right) == [.order, .patient] && department.order("2")?.encounterId == nil)
     #expect(department.patient("2")?.notStored == nil)
+    try await department.order("3", for: right)
+    try await department.report("2", for: right, "Normal.")
+    #expect(department.order("2")?.encounterId == nil)
   }
 
   @Test func aWithdrawnReportThatComesAgainUnderAnotherPatientMovesItsOrder() async throws {
@@ -63,6 +66,18 @@ import Testing
     #expect(department.order("1")?.orderStatus == .completed && department.storedReport("1")?.findingsText == "Tear.")
     #expect(kinds(of: wrong) == [.encounter, .encounter, .order, .patient])
     #expect(department.bill(of: right) == ["KNEEL -120.5", "KNEEL 120.5", "KNEEL 120.5"])
+  }
+
+  @Test(arguments: [true, false])
+  func theFirstTextCountsAgainAfterACorrectionAndAWithdrawal(isCancelled: Bool) async throws {
+    try await department.report("1", for: wrong, "Small tear.", as: "C")
+    if isCancelled {
+      try await department.cancelResult("1", for: wrong)
+    } else {
+      try await department.send("ORU^R01", wrong, Department.request("1", result: "C"), "OBX|1|TX|REPORT||||||||W")
+    }
+    try await department.report("1", for: right, "Tear.")
+    #expect(department.order("1")?.orderStatus == .completed && department.storedReport("1")?.findingsText == "Tear.")
   }
 
   @Test(arguments: ["MRG|9^^^WARD^MR||||V1", "MRG|1^^^WARD^MR||||V9", "MRG|1^^^WARD^MR", "MRG|1^^^WARD^MR\rORC|XO||9"])

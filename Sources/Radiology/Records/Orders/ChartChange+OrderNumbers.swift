@@ -72,7 +72,7 @@ extension ChartChange {
   }
 
   /// A sender that filed a report under the wrong patient withdraws it, and sends it again under the right one.
-  func takeOverWithdrawnOrder(_ fields: OrderFields, for patient: Patient, in encounter: String?) async throws {
+  func takeOverWithdrawnOrder(_ fields: OrderFields, for patient: Patient) async throws {
     guard type == "ORU" || type == "MDM", fields.content.contains(where: { $0.name == "OBX" }),
       try OrderRequest(fields, type: type, event: event).hasReport
     else { return }
@@ -88,7 +88,9 @@ extension ChartChange {
     guard report.versionCount > 1, !report.hasText, time.ms >= report.timeMs(of: \.reportStatus),
       fits(order, numbers, fields)
     else { return }
-    try await OrderMove(from: source, to: patient, by: self).move([order], into: encounter)
+    // After a correction that only removed its lines, the same text would count as an outdated copy.
+    if order.resultCancelledAt == nil, type == "ORU" { try await withdraw(report, asOf: time) }
+    try await OrderMove(from: source, to: patient, by: self).move([order], into: nil)
     warn("\(numbers[0].field.place): the order was another patient's, and its report was withdrawn; it has moved here")
   }
 
@@ -98,9 +100,10 @@ extension ChartChange {
   private func expectItems(ofOrder id: String, _ fields: OrderFields, of patient: String) {
     set.expect([Charge.key(Order.chargeID(for: id), of: patient)])
     if let accession = fields.accession(by: rules)[1].text { set.expect([Study.key(accession, of: patient)]) }
-    guard type == "ORU" else { return }
     let report = Order.reportID(for: id)
-    set.expect([Report.key(report, of: patient), VersionItem.key(ReportVersion.id(1, of: report), of: patient)])
+    set.expect([Report.key(report, of: patient)])
+    guard type == "ORU" else { return }
+    set.expect([VersionItem.key(ReportVersion.id(1, of: report), of: patient)])
   }
 
   private func list(_ id: String, of patient: String, under number: OrderNumber) async throws {

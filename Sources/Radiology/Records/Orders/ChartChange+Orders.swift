@@ -6,7 +6,7 @@ extension ChartChange {
     if type == "DFT" { return try await postCharges(group, of: patient, in: encounter) }
     var seen: Set<RecordKey> = []
     for fields in try orderFields(in: group) {
-      try await takeOverWithdrawnOrder(fields, for: patient, in: encounter)
+      try await takeOverWithdrawnOrder(fields, for: patient)
       let order = try await order(fields, of: patient.patientID)
       guard seen.insert(order.key).inserted else {
         throw fields.group.segments[0][3].fault(
@@ -37,7 +37,9 @@ extension ChartChange {
     {
       request.state = nil
     }
-    order.encounterId = order.encounterId ?? encounter
+    // The last visit of the patient says nothing about an order that has come from another chart.
+    let isVisitGuessed = order.reassignedAt != nil && Self.visitNumber(in: group)[1].text == nil
+    if !isVisitGuessed { order.encounterId = order.encounterId ?? encounter }
     let general = group.segments.prefix { type != "SIU" && !["ORC", "OBR", "TXA", "FT1"].contains($0.name) }
     try await addNotes(Array(general) + (request.hasReport ? [] : fields.content), to: order)
     // The diagnoses of a DFT message follow all of its charges.
@@ -50,7 +52,7 @@ extension ChartChange {
     order.set(\.appointmentNumber, fields.booking[1].text, asOf: time.ms)
     let cancellation = ResultCancellation(order: order, fields: fields, change: self)
     try await cancellation.note(&request)
-    let procedure = Procedure(order)
+    let procedure = ProcedureName(order)
     let wasCompleted = order.completedAt != nil
     let isStale = try advance(order, fields, request)
     order.set(\.heldAt, request.isHeld.map { $0 ? order.heldAt ?? time.iso : "" }, asOf: time.ms)
@@ -60,7 +62,7 @@ extension ChartChange {
     order.putOnWorklists(at: time)
     try await set.updateStudy(of: order, at: time)
     try await updateBill(of: order, billedAs: procedure.code ?? "")
-    if wasCompleted, Procedure(order).contradicts(procedure) { order.procedureCorrectedAt = time.iso }
+    if wasCompleted, ProcedureName(order).contradicts(procedure) { order.procedureCorrectedAt = time.iso }
     if order.completedAt != nil || request.hasReport { try await updateNotices(of: order) }
   }
 

@@ -86,9 +86,9 @@ extension ChartChange {
   private func noteProcedure(
     _ fields: OrderFields, of report: Report, _ order: Order, isCorrection: Bool
   ) throws {
-    let sent = Procedure(fields)
+    let sent = ProcedureName(fields)
     if isCorrection, time.ms >= report.timeMs(of: \.reportedCode) {
-      if sent.corrects(Procedure(report), of: Procedure(order)) {
+      if sent.corrects(ProcedureName(report), of: ProcedureName(order)) {
         try correctProcedure(fields, of: order)
         if sent.code == nil { report.set(\.reportedProcedure, fields.procedureName.text, asOf: time.ms) }
       } else if sent.code == order.procedureCode {

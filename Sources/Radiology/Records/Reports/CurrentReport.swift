@@ -74,7 +74,9 @@ struct CurrentReport {
   }
 
   /// Interface engines send old messages again with a new time.
-  private func undoesCorrection(_ version: ReportVersion, after applied: [ReportVersion]) -> Bool {
+  private func undoesCorrection(_ version: ReportVersion, after all: [ReportVersion]) -> Bool {
+    // A report that was withdrawn as a whole begins anew.
+    let applied = all[(all.lastIndex(where: \.isWithdrawal).map { $0 + 1 } ?? 0)...]
     guard version.status == .final, let last = applied.lastIndex(where: { $0.status == .amended }) else { return false }
     let isCopy = applied[..<last].contains { $0.status == .final && $0.observations == version.observations }
     // Earlier releases kept no versions. There, only the time of the signature tells.

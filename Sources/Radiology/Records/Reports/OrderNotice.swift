@@ -14,7 +14,7 @@ enum OrderNotice: String, CaseIterable {
       case .reassigned: order.reassignedAt != nil
       case .resultCancelled: order.resultCancelledAt != nil && !report.hasText
       case .cancellationAsked: report.hasText && (order.cancellationAskedAt != nil || order.orderStatus == .cancelled)
-      case .otherProcedure: report.hasText && Procedure(report).contradicts(Procedure(order))
+      case .otherProcedure: report.hasText && ProcedureName(report).contradicts(ProcedureName(order))
       case .procedureCorrected: order.procedureCorrectedAt != nil
       case .otherCodeBilled: !billedCodes.isEmpty && !billedCodes.contains(order.procedureCode)
       }

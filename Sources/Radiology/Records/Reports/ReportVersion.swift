@@ -21,6 +21,9 @@ struct ReportVersion {
   var document: String?
   /// Nil if it was made from a report's item.
   var source: String?
+
+  /// Whether it takes back the whole report, with its addenda.
+  var isWithdrawal: Bool { scope == .report && observations == [Observation(role: .addendum)] }
 }
 
 /// Texts go to the attributes that a report has, so that residency rules for those cover the versions too.

@@ -1,7 +1,7 @@
 internal import HL7
 
 /// What an order, a report or a message calls an examination.
-struct Procedure {
+struct ProcedureName {
   private static let sides: [Set<Substring>] = [["left", "lt"], ["right", "rt"], ["bilateral", "both"]]
 
   let code: String?
@@ -19,23 +19,25 @@ struct Procedure {
   init(_ fields: OrderFields) { self.init(code: fields.procedureCode.text, name: fields.procedureName.text) }
 
   /// Whether a correction that names this procedure changes the order. A reporting system's own codes must not reach the bill.
-  func corrects(_ reported: Procedure, of ordered: Procedure) -> Bool {
+  func corrects(_ reported: ProcedureName, of ordered: ProcedureName) -> Bool {
     if reported.code == nil, reported.words.isEmpty { return contradicts(ordered) }
     let differs = hasOtherCode(than: reported) || hasOtherName(than: reported)
     return contradicts(reported) || (differs && !reported.hasOtherCode(than: ordered))
   }
 
   /// Two systems may have different codes for one name, or different names for one code. But they agree on the side.
-  func contradicts(_ other: Procedure) -> Bool {
+  func contradicts(_ other: ProcedureName) -> Bool {
     if hasOtherCode(than: other) { return words.isEmpty || words != other.words }
     return !namedSides.isEmpty && !other.namedSides.isEmpty && namedSides != other.namedSides
   }
 
   private var namedSides: [Set<Substring>] { Self.sides.filter { !$0.isDisjoint(with: words) } }
 
-  private func hasOtherCode(than other: Procedure) -> Bool { code != nil && other.code != nil && code != other.code }
+  private func hasOtherCode(than other: ProcedureName) -> Bool {
+    code != nil && other.code != nil && code != other.code
+  }
 
-  private func hasOtherName(than other: Procedure) -> Bool {
+  private func hasOtherName(than other: ProcedureName) -> Bool {
     !words.isEmpty && !other.words.isEmpty && words != other.words
   }
 }
