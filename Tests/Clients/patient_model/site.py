@@ -1,6 +1,5 @@
 """A cluster with every radiology service. Its clients repeat what a killed process has not answered."""
 
-import contextlib
 import socket
 import threading
 
@@ -39,6 +38,7 @@ class Site(Release):
         super().__init__(binary, folder)
         self.killing = threading.Lock()
         self.kill_count = 0
+        self.querying = threading.Lock()
         # By key and ETag.
         self.pdf_texts = {}
 
@@ -50,10 +50,14 @@ class Site(Release):
         self.up("topology.yaml")
         self.region = self.regions[0]
         self.s3 = s3_client(self.region["documents"]["endpoint"])
+        host, port = self.region["postgres"]["address"].split(":")
+        password = (self.data / "postgres/pgpass").read_text().strip().split(":")[-1]
+        self.postgres = pg8000.native.Connection("gantry", host, "gantry", int(port), password)
         return self
 
     def __exit__(self, *_):
         """The files stay, because a failure needs their logs."""
+        self.postgres.close()
         self.run("down")
 
     def kill(self, name):
@@ -108,8 +112,5 @@ class Site(Release):
         return answer.json()
 
     def sql(self, query, **values):
-        server = self.region["postgres"]
-        host, port = server["address"].split(":")
-        password = (self.data / "postgres/pgpass").read_text().strip().split(":")[-1]
-        with contextlib.closing(pg8000.native.Connection("gantry", host, "gantry", int(port), password)) as connection:
-            return connection.run(query, **values)
+        with self.querying:
+            return self.postgres.run(query, **values)

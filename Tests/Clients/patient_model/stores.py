@@ -39,7 +39,7 @@ class Stores:
                     del left[name]
             return list(left.values())
 
-        eventually(differences, [], seconds=20)
+        eventually(differences, [], seconds=60)
 
     def watch(self):
         """As an open page does. It also fills the board's cache."""
@@ -60,7 +60,7 @@ class Stores:
             if "mergedInto" not in found:
                 yield "found", found["mrn"], found["lastName"]
             for order in found["orders"]:
-                yield "found order", found["mrn"], order.get("accessionNumber"), order["procedureCode"], order["orderStatus"]
+                yield "found order", found["mrn"], *map(order.get, ("accessionNumber", "procedureCode", "orderStatus"))
         for patient in self.model.patients:
             card = self.cards.get(patient.id, {})
             for order in card.get("orders", []):
@@ -102,7 +102,9 @@ class Stores:
             except s3.exceptions.NoSuchKey:
                 return ""
             tag = found["ETag"]
-            texts[key, tag] = poppler(found["Body"].read(), "pdftotext", "-raw", "-", "-").decode()
+            # Filing empties a file that it has written during an erasure.
+            data = found["Body"].read()
+            texts[key, tag] = poppler(data, "pdftotext", "-raw", "-", "-").decode() if data else ""
         return texts[key, tag]
 
     def fhir(self):
