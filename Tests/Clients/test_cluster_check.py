@@ -261,7 +261,6 @@ def test_a_rule_explains_only_the_files_that_it_is_due_for(tmp_path):
 
 
 @long
-@pytest.mark.long
 def test_a_rejected_instance_is_no_loss(site):
     chart = Chart(site)
     kept, wrong = series(2, **study(chart.mrn))
@@ -273,6 +272,7 @@ def test_a_rejected_instance_is_no_loss(site):
     site.check()
 
 
+@long
 def test_a_series_from_before_its_first_instance_is_no_deletion(site):
     chart = Chart(site)
     (instance,) = series(**study(chart.mrn))
