@@ -66,8 +66,20 @@ package struct ReportFiler: Sendable {
       if asksBucket, pdf.bucket == bucket.name, let object = pdf.objectKey, try await bucket.hasLost(object) {
         pdf.sheetDigest = FiledChart.lostDigest
       }
-      try await write(sheet, to: pdf)
+      if let pdf = try await released(pdf, for: sheet) { try await write(sheet, to: pdf) }
     }
+  }
+
+  /// Marks a PDF as lost before its object is replaced. Otherwise a chart that changes back meanwhile would keep its item,
+  /// over another patient's bytes. Nil if the item has moved.
+  private func released(_ pdf: ChartDocument, for sheet: ReportSheet) async throws -> ChartDocument? {
+    guard pdf.sheetDigest != sheet.digest, let stored = pdf.asRead, stored.sheetDigest != FiledChart.lostDigest else {
+      return pdf
+    }
+    pdf.sheetDigest = FiledChart.lostDigest
+    try await commit(pdf, beside: [sheet.patient.item, sheet.report.item])
+    let marked = ChartDocument(try await table.get(pdf.key))
+    return marked.exists ? marked : nil
   }
 
   /// The object comes first, so an item never points to nothing. A second attempt writes to the same key.
