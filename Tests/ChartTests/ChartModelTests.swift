@@ -104,7 +104,7 @@ private struct ChartModel {
     let status = examination.text == nil ? "F" : "C"
     let text = "Finding \(random.below(1_000_000))."
     if changesSide { examination.side = examination.side == "left" ? "right" : "left" }
-    if examination.state == .cancelled { examination.owner = pick(living) }
+    if examination.state == .cancelled, !examination.hasImages { examination.owner = pick(living) }
     examination.text = text
     examination.state = .completed
     examinations[place] = examination

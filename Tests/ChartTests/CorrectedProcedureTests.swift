@@ -22,6 +22,14 @@ import Testing
     #expect(department.notices("1") == ["Procedure corrected"])
   }
 
+  @Test func theFirstPDFKeepsItsProcedure() async throws {
+    try await department.report("1", for: ada, "Left.", on: "")
+    try await department.report("1", for: ada, "Right.", as: "C", on: "KNEER^Knee right")
+    let versions = department.all(VersionItem.self).sorted { $0.id < $1.id }
+    let texts = SignedReport.history(of: try #require(department.storedReport("1")), versions: versions)
+    #expect(texts.map { $0.procedure?.name } == ["Knee left", nil])
+  }
+
   @Test func theReportThatWasCorrectedMayComeLast() async throws {
     try await department.report("1", for: ada, "Right.", as: "C", on: "KNEER^Knee right")
     department.delayMs = 90_000

@@ -23,7 +23,7 @@ import Testing
 
   @Test func aVisitMovesWithAllThatBelongsToIt() async throws {
     #expect(try await department.move("1", from: wrong, to: right) == [])
-    #expect(kinds(of: wrong) == [.encounter, .order, .patient])
+    #expect(kinds(of: wrong) == [.charge, .charge, .encounter, .order, .patient])
     #expect(kinds(of: right) == [.charge, .encounter, .images, .order, .patient, .report, .study, .version])
     #expect(department.notices("1") == ["Moved"])
     #expect(try await department.move("1", from: wrong, to: right).first?.contains("nothing is moved") == true)
@@ -38,15 +38,15 @@ import Testing
     #expect(department.storedReport("1")?.versionCount == 2 && department.bill(of: right) == ["KNEEL 120.5"])
   }
 
-  @Test func aPaidChargeIsCreditedAndBilledAnewAlsoOnTheWayBack() async throws {
-    department.payAll()
+  @Test func aChargeIsCreditedAndBilledAnewAlsoOnTheWayBack() async throws {
     try await department.move("1", from: wrong, to: right)
     try await department.report("1", for: right, "Small tear.", as: "C")
     #expect(department.bill(of: wrong) == ["KNEEL -120.5", "KNEEL 120.5"])
     #expect(department.bill(of: right) == ["KNEEL 120.5"])
     try await department.move("1", from: right, to: wrong)
     #expect(department.bill(of: wrong) == ["KNEEL -120.5", "KNEEL 120.5", "KNEEL 120.5"])
-    #expect(department.bill(of: right) == [] && Set(department.all(Charge.self).map(\.id)).count == 3)
+    #expect(department.bill(of: right) == ["KNEEL -120.5", "KNEEL 120.5"])
+    #expect(Set(department.all(Charge.self).map(\.id)).count == 5)
   }
 
   @Test func oneOrderMovesWithoutItsVisit() async throws {
@@ -59,25 +59,38 @@ import Testing
   }
 
   @Test func aWithdrawnReportThatComesAgainUnderAnotherPatientMovesItsOrder() async throws {
-    #expect(try await department.report("1", for: right, "Tear.").first?.hasPrefix("refused") == true)
-    try await department.cancelResult("1", for: wrong)
-    let warnings = try await department.report("1", for: right, "Tear.")
+    try await department.report("2", for: wrong, "Tear.")
+    #expect(try await department.report("2", for: right, "Tear.").first?.hasPrefix("refused") == true)
+    try await department.cancelResult("2", for: wrong)
+    let warnings = try await department.report("2", for: right, "Tear.")
     #expect(warnings.count == 1 && warnings[0].contains("moved"))
-    #expect(department.order("1")?.orderStatus == .completed && department.storedReport("1")?.findingsText == "Tear.")
-    #expect(kinds(of: wrong) == [.encounter, .encounter, .order, .patient])
-    #expect(department.bill(of: right) == ["KNEEL -120.5", "KNEEL 120.5", "KNEEL 120.5"])
+    #expect(department.order("2")?.orderStatus == .completed && department.storedReport("2")?.findingsText == "Tear.")
+    #expect(department.bill(of: right) == ["KNEEL 120.5"])
+  }
+
+  @Test func imagesAnUnsignedTextOrAnAccessionNumberAloneMoveNothing() async throws {
+    try await department.report("2", for: wrong, "Tear.")
+    for number in ["1", "2"] { try await department.cancelResult(number, for: wrong) }
+    let accession = Department.request("2", result: "F").replacing("OBR|||2", with: "OBR|||")
+    let answers = [
+      try await department.report("1", for: right, "Tear."),
+      try await department.report("2", for: right, "Tear.", as: "P"),
+      try await department.send("ORU^R01", right, accession, "OBX|1|TX|REPORT||Tear."),
+    ]
+    #expect(answers.allSatisfy { $0.first?.contains("A45") == true } && department.patient("2") == nil)
   }
 
   @Test(arguments: [true, false])
   func theFirstTextCountsAgainAfterACorrectionAndAWithdrawal(isCancelled: Bool) async throws {
-    try await department.report("1", for: wrong, "Small tear.", as: "C")
+    try await department.report("2", for: wrong, "Tear.")
+    try await department.report("2", for: wrong, "Small tear.", as: "C")
     if isCancelled {
-      try await department.cancelResult("1", for: wrong)
+      try await department.cancelResult("2", for: wrong)
     } else {
-      try await department.send("ORU^R01", wrong, Department.request("1", result: "C"), "OBX|1|TX|REPORT||||||||W")
+      try await department.send("ORU^R01", wrong, Department.request("2", result: "C"), "OBX|1|TX|REPORT||||||||W")
     }
-    try await department.report("1", for: right, "Tear.")
-    #expect(department.order("1")?.orderStatus == .completed && department.storedReport("1")?.findingsText == "Tear.")
+    try await department.report("2", for: right, "Tear.")
+    #expect(department.order("2")?.orderStatus == .completed && department.storedReport("2")?.findingsText == "Tear.")
   }
 
   @Test(arguments: ["MRG|9^^^WARD^MR||||V1", "MRG|1^^^WARD^MR||||V9", "MRG|1^^^WARD^MR", "MRG|1^^^WARD^MR\rORC|XO||9"])

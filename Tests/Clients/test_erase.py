@@ -237,6 +237,7 @@ def test_what_another_patient_has_stays_and_stopped_followers_bring_nothing_back
     assert [item["lastName"] for item in site.items() if "seriesUids" in item] == ["Third"]
     (again,) = site.local.run("patient", "erase", "--id", wrong)["patients"]
     assert len([name for rest in again["remains"] if rest["place"] == "moved" for name in rest["names"]]) >= 3
+    assert "images" not in [rest["place"] for rest in again["remains"]]
 
     followers = ["filing", "imaging", "fhir"]
     for name in followers:

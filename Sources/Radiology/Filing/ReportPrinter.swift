@@ -68,7 +68,10 @@ final class ReportPrinter: Sendable {
       ("Record number", list(patient.recordNumber ?? patient.mrn, patient.assigningAuthority)),
       ("Accession", order?.accessionNumber ?? sheet.study?.accessionNumber),
       ("Order", order?.placerNumber ?? order?.fillerNumber ?? sheet.report.orderId),
-      ("Procedure", list(sheet.report.reportedProcedure ?? ordered, code)),
+      (
+        "Procedure",
+        text.procedure.map { list($0.name, $0.code) } ?? list(sheet.report.reportedProcedure ?? ordered, code)
+      ),
       ("Ordered by", order?.orderingPhysician),
       ("Examined", readable(order?.serviceDate ?? order?.completedAt)),
       ("Status", "\(status), version \(sheet.number)"),

@@ -95,15 +95,17 @@ struct ClusterErasure {
     own.keep(
       "kept messages that may name the patient", in: "kept", until: "\(decided) hl7 kept",
       names: survey.doubtfulMessages)
+    // The image index may know further ones.
+    let studies = remains.filter { $0.what == ErasureSurvey.movedStudiesText }
     own.keep(
-      "another patient's studies, whose files name this one", in: "moved", until: "that patient is erased",
-      names: survey.movedStudies)
+      ErasureSurvey.movedStudiesText, in: "moved", until: ErasureSurvey.movedEnd,
+      names: survey.movedStudies.union(studies.flatMap(\.names)))
     own.keep(
-      "another patient's documents, which may print this one's name", in: "moved", until: "that patient is erased",
+      "another patient's documents, which may print this one's name", in: "moved", until: ErasureSurvey.movedEnd,
       names: survey.movedDocuments.map { "\($0.partition) \($0.sort)" })
     return ErasureReport.Patient(
       id: erasure.patient, charts: survey.charts.sorted(), erased: found.erased,
-      remains: own.remains + remains + copies.remains)
+      remains: own.remains + remains.filter { !studies.contains($0) } + copies.remains)
   }
 
   private func ask(_ step: ErasureRequest.Step, _ survey: ErasureSurvey) async throws -> ErasureOutcome {

@@ -98,12 +98,8 @@ class Model:
         self.charges.append(Charge(charge.exam, charge.patient, charge.code, -charge.amount, is_settled=True))
 
     def move(self, exam, patient):
-        bill = [each for each in self.charges if each.exam is exam and each.patient is exam.patient]
         exam.patient = patient
-        if all(each.status == "PENDING" for each in bill):
-            for each in bill:
-                each.patient = patient
-        elif charge := self.owed(exam):
+        if charge := self.owed(exam):
             self.credit(charge)
             self.charges.append(Charge(exam, patient, charge.code))
 

@@ -15,6 +15,8 @@ package struct ImageErasure {
   private let table: RecordTable
   private var own: [SeriesRecord] = []
   private var held: [SeriesPlace] = []
+  /// The ids of the studies that another patient's chart shows.
+  private var claimed: Set<String> = []
   private var outcome = ErasureOutcome()
 
   package static func run(_ request: ErasureRequest, _ settings: ImagingSettings, files: Documents) async throws
@@ -51,6 +53,7 @@ package struct ImageErasure {
         }
       }
     }
+    outcome.keep(ErasureSurvey.movedStudiesText, in: "moved", until: ErasureSurvey.movedEnd, names: claimed)
     outcome.keep(
       "image sets that name the patient or share a study, but may be somebody else's", in: "images",
       until: "you delete them", names: held.map { "\($0.study.datastore)/\($0.imageSet)" })
@@ -70,8 +73,12 @@ package struct ImageErasure {
       if !isOwn {
         outcome.otherStudies.insert(place.uid)
         let isEarlier = start.map { EpochTime.text(ms: series.value.createdAtMs) <= $0 } ?? true
-        let isClaimed = isShown ? try await erasure.hasJoinedOrder(study: place.uid) : false
-        isErased = verdict == .own && isEarlier && !isClaimed
+        if isShown, try await erasure.hasJoinedOrder(study: place.uid) {
+          claimed.insert(RecordKey.digest([place.uid]))
+          outcome.sharedStudies.insert(RecordKey.digest([place.uid]))
+          continue
+        }
+        isErased = verdict == .own && isEarlier
       }
       if isErased {
         own.append(series.value)

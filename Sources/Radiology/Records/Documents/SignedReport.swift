@@ -11,6 +11,8 @@ package struct SignedReport {
   package var signer: String?
   /// Whether a message gave `finalizedAt` as the time of a signature.
   package var hasSigningTime = false
+  /// Of an earlier state, as it was called then. Nil if the present names hold.
+  package var procedure: (code: String, name: String?)?
 
   /// The sender's document is then the report.
   var hasOnlyMarks: Bool {
@@ -54,7 +56,8 @@ extension SignedReport {
           notice: then.notices.isEmpty ? nil : then.notices.joined(separator: "\n"),
           radiologist: stored[place].item.radiologistId,
           finalizedAt: report.finalizedAt, correctedAt: then.amendedAt, signer: stored[then.latest].item.signedBy,
-          hasSigningTime: hasSigningTime))
+          hasSigningTime: hasSigningTime,
+          procedure: stored[then.latest].item.reportedCode.map { ($0, stored[then.latest].item.reportedProcedure) }))
     }
     if var present = SignedReport(report) {
       present.signer = states.last { $0.identity == present.identity }?.signer

@@ -6,6 +6,9 @@ package struct ErasureSurvey: Sendable {
     package let key: String
   }
 
+  package static let movedStudiesText = "another patient's studies, whose files name this one"
+  package static let movedEnd = "that patient is erased"
+
   /// The ids of the patient, and of all that were merged into it.
   package internal(set) var charts: Set<String> = []
   /// In the charts' partitions, with the profiles.

@@ -24,7 +24,7 @@ package struct ChargeSchema: ChartSchema, ExaminationSchema {
 extension Charge {
   static let pending = "PENDING"
 
-  /// Whether the billing office has not begun with it. Only such an entry may change, or go to another patient.
+  /// Whether the billing office has not begun with it. Only such an entry may change.
   var isUntouched: Bool {
     self.paymentStatus == Self.pending && !has(\.claimNumber) && !has(\.insuranceAmount)
       && !has(\.patientResponsibility)

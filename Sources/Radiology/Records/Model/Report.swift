@@ -11,8 +11,6 @@ package struct ReportSchema: ChartSchema, StatusSchema, ExaminationSchema, Repor
   package let addendumBytes = Attribute<Int>("addendumBytes")
   package let finalizedAt = TextAttribute("finalizedAt")
   package let amendedAt = TextAttribute("amendedAt")
-  package let reportedCode = TextAttribute("reportedCode")
-  package let reportedProcedure = TextAttribute("reportedProcedure")
   package let replacedDocument = TextAttribute("replacedDocument")
   package let versionCount = Attribute<Int>("versionCount")
   package let attachmentCount = Attribute<Int>("attachmentCount")
@@ -51,6 +49,9 @@ extension ReportTextSchema {
   package var impressionText: TextAttribute { Attribute("impressionText") }
   package var radiologistId: TextAttribute { Attribute("radiologistId") }
   package var documentNumber: TextAttribute { Attribute("documentNumber") }
+  /// A version has the procedure of its time, also if only the order named it.
+  package var reportedCode: TextAttribute { Attribute("reportedCode") }
+  package var reportedProcedure: TextAttribute { Attribute("reportedProcedure") }
 }
 
 /// Items that keep their sender.

@@ -72,12 +72,14 @@ extension ChartChange {
   }
 
   /// A sender that filed a report under the wrong patient withdraws it, and sends it again under the right one.
+  ///
+  /// Nobody has asked for a move, so any doubt leaves the order where it is. Images of its first patient are such a doubt.
   func takeOverWithdrawnOrder(_ fields: OrderFields, for patient: Patient) async throws {
     guard type == "ORU" || type == "MDM", fields.content.contains(where: { $0.name == "OBX" }),
-      try OrderRequest(fields, type: type, event: event).hasReport
+      event != "T11", fields.isSigned
     else { return }
     let numbers = try numbers(fields)
-    guard !numbers[0].isReference else { return }
+    guard [.filler, .placer].contains(numbers[0].kind) else { return }
     let entries = OrderList(try await set.item(numbers[0].key)).orders.filter { holds(numbers[0], $0) }
     guard entries.count == 1, let id = entries[0].orderId, let holder = entries[0].leadsTo, holder != patient.patientID
     else { return }
@@ -85,13 +87,13 @@ extension ChartChange {
     guard source != patient else { return }
     let order = try await set.item(Order.self, id, of: source.patientID)
     let report = try await set.report(of: order)
-    guard report.versionCount > 1, !report.hasText, time.ms >= report.timeMs(of: \.reportStatus),
+    guard report.versionCount > 1, !report.hasText, order.studies.isEmpty, time.ms >= report.timeMs(of: \.reportStatus),
       fits(order, numbers, fields)
     else { return }
     // After a correction that only removed its lines, the same text would count as an outdated copy.
     if order.resultCancelledAt == nil, type == "ORU" { try await withdraw(report, asOf: time) }
     try await OrderMove(from: source, to: patient, by: self).move([order], into: nil)
-    warn("\(numbers[0].field.place): the order was another patient's, and its report was withdrawn; it has moved here")
+    warn("\(numbers[0].field.place): the order has moved here from another patient")
   }
 
   func expectNumbers(_ fields: OrderFields) throws { set.expect(try numbers(fields).map(\.key)) }

@@ -79,6 +79,11 @@ struct OrderFields {
     return (statuses.first?.text, request[25].or(group["OBX"][11]))
   }
 
+  var isSigned: Bool {
+    (referrer == nil ? ReportStatus(result: result.code) : ReportStatus(completion: document[17].text))?.isSigned
+      == true
+  }
+
   func namesAnotherProcedure(than code: String?) -> Bool {
     Set([procedureCode.text ?? "", code ?? ""]).subtracting([""]).count > 1
   }

@@ -48,9 +48,10 @@ struct OrderMove {
         $0 !== order.item && $0.key.kind != .charge
           && (ChartItem($0).orderId == id || VersionItem($0).versionOf.map(reports.contains) == true)
       }
-      let items = parts + (try await releaseCharges(of: order)).map(\.item)
-      set.expect((items + [order.item]).map { RecordKey(patient: target.patientID, $0.key.sort) })
-      for item in items { try await move(item, into: encounter) }
+      // No entry moves, since a payment may be recorded where the gateway cannot see it.
+      try await change.bill(of: Order(try await set.item(order.key))).creditAll()
+      set.expect((parts + [order.item]).map { RecordKey(patient: target.patientID, $0.key.sort) })
+      for item in parts { try await move(item, into: encounter) }
       let moved = Order(try await move(order.item, into: encounter))
       moved.encounterId = encounter
       moved.reassignedAt = change.time.iso
@@ -58,15 +59,6 @@ struct OrderMove {
       if moved.orderStatus != .cancelled { try await change.bill(of: moved).billAgain() }
       try await change.updateNotices(of: moved)
     }
-  }
-
-  /// Returns the entries that go with the order. If the billing office has begun with one, all stay and are credited.
-  private func releaseCharges(of order: Order) async throws -> [Charge] {
-    let bill = change.bill(of: Order(try await set.item(order.key)))
-    let entries = try await bill.entries()
-    if entries.allSatisfy(\.isUntouched) { return entries }
-    try await bill.creditAll()
-    return []
   }
 
   @discardableResult

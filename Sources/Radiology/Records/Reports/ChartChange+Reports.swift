@@ -21,6 +21,11 @@ extension ChartChange {
     if isLatest || report.radiologistId == "" { try copy([\.radiologistId: fields.author], to: report, asOf: 0) }
     report.require(\.radiologistId)
     let stored = try await store(version, of: report)
+    let code = fields.procedureCode.text ?? report.reportedCode ?? order.procedureCode
+    let reportedName = code == report.reportedCode ? report.reportedProcedure : nil
+    let orderedName = code == order.procedureCode ? order.procedureDescription : nil
+    stored.reportedCode = code
+    stored.reportedProcedure = fields.procedureName.text ?? reportedName ?? orderedName
     if version.status.isSigned { try noteSignature(fields, in: stored) }
     try await attach(enclosures, to: order, report: report)
     try await reviewAttachments(of: report, current)
