@@ -49,6 +49,15 @@ import Testing
     #expect(Set(department.all(Charge.self).map(\.id)).count == 5)
   }
 
+  @Test func anErasureSparesImagesThatCameAfterTheirOrderHadMoved() async throws {
+    try await department.move("2", from: wrong, to: right)
+    try await department.scan("2", of: wrong)
+    let id = try #require(department.patient("1")?.patientID)
+    let survey = try await PatientErasure(of: id, in: department.table).survey()
+    #expect(survey.studies.count == 1 && survey.doubtfulStudies.count == 1)
+    #expect(department.all(Encounter.self).allSatisfy { $0.movedFrom == nil })
+  }
+
   @Test func oneOrderMovesWithoutItsVisit() async throws {
     #expect(try await department.send("ADT^A45", right, "MRG|1^^^WARD^MR", "ORC|XO||2") == [])
     #expect(kinds(of: right) == [.order, .patient] && department.order("2")?.encounterId == nil)

@@ -78,7 +78,8 @@ package struct ImageErasure {
           outcome.sharedStudies.insert(RecordKey.digest([place.uid]))
           continue
         }
-        isErased = verdict == .own && isEarlier
+        let isDisputed = try await erasure.mayBeAnothers(study: place.uid, beside: request.charts)
+        isErased = verdict == .own && isEarlier && !isDisputed
       }
       if isErased {
         own.append(series.value)

@@ -129,7 +129,7 @@ struct ErasureScan {
     if verdict == .foreign { return }
     if study.leadsTo != nil {
       survey.movedStudies.insert(id)
-    } else if isNoted || verdict == .own && cameBefore(study.createdAt) {
+    } else if isNoted || verdict == .own && cameBefore(study.createdAt) && !study.awaitsChart(outside: survey.charts) {
       survey.studies[id] = study.dicomStudyUid
     } else {
       survey.doubtfulStudies.insert(id)

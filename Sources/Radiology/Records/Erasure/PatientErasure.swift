@@ -44,6 +44,11 @@ package struct PatientErasure: Sendable {
     ImagingStudy(try await table.get(ImagingStudy.key(RecordKey.digest([uid])))).leadsTo != nil
   }
 
+  /// Whether it waits for review with the accession number of another patient's order.
+  package func mayBeAnothers(study uid: String, beside charts: Set<String>) async throws -> Bool {
+    ImagingStudy(try await table.get(ImagingStudy.key(RecordKey.digest([uid])))).awaitsChart(outside: charts)
+  }
+
   /// What has come since may be a new patient's. Nil before ``begin()``.
   package func startedAt() async throws -> String? { try await job().startedAt }
 

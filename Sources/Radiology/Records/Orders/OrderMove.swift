@@ -31,7 +31,10 @@ struct OrderMove {
     try await move(members.all(Order.self), into: id)
     for item in members where item.exists && ChartItem(item).orderId == nil { try await move(item, into: id) }
     let moved = try await set.item(Encounter.self, id, of: target.patientID)
+    let origin = moved.movedFrom
     moved.item.take(try await set.item(visit.key), from: source.patientID)
+    // A later message may give the first patient this visit number again. The two must not share an id in FHIR.
+    moved.movedFrom = origin
     moved.encounterId = id
     if source.lastEncounterId == visit.id { source.lastEncounterId = nil }
     if source.plannedEncounterId == visit.id { source.plannedEncounterId = nil }

@@ -21,6 +21,11 @@ package struct ImagingStudySchema: LabelledImagesSchema, PointerSchema {
 
 extension ImagingStudy {
   package static func key(_ id: String) -> RecordKey { RecordKey("IMAGING#\(id)", "STUDY") }
+
+  /// Whether its numbers lead to a patient who is none of these. Its order may have moved there.
+  func awaitsChart(outside charts: Set<String>) -> Bool {
+    self.awaited.compactMap { RecordKey.patient(ofPartition: $0.partition ?? "") }.contains { !charts.contains($0) }
+  }
 }
 
 /// The raw values are stored.
