@@ -61,6 +61,13 @@ import Testing
     #expect(state == .cancelled && text == nil && department.bill(of: ada) == ["KNEEL -120.5", "KNEEL 120.5"])
   }
 
+  @Test func aWithdrawnReportLeavesItsExaminationUnread() async throws {
+    try await department.report("1", for: ada, "Tear.")
+    #expect(try await department.send("MDM^T11", ada, "TXA|1\(String(repeating: "|", count: 14))1") == [])
+    #expect(state == .completed && department.order("1")?.reportedAt == nil)
+    #expect(department.storedReport("1")?.isRead == false)
+  }
+
   @Test func aLaterVersionEndsTheFlag() async throws {
     try await department.report("1", for: ada, "Tear.")
     try await department.send("ORM^O01", ada, "ORC|CA||1")

@@ -42,6 +42,7 @@ struct BoardChart {
       let encounter = order.encounterId?.nonEmpty.flatMap { encounters[$0] }
       var members = order.shown(ShownAttributes.wallOrder)
       members += report?.shown(ShownAttributes.wallReport) ?? []
+      if report?.isWithdrawn == true { members += JSONValue.members(["isWithdrawn": .bool(true)]).fields }
       members += encounter?.shown(ShownAttributes.wallEncounter) ?? []
       wall.append(JSONValue.object(members).setting([RecordKey.names.sort: Self.wallAlias(order.key.sort)]))
       members += order.shownKey(bytesMax: BoardLimits.cardTextBytesMax) + order.shown(ShownAttributes.deskOrder)
@@ -58,7 +59,7 @@ struct BoardChart {
 
   private static func isOnBoard(_ order: Order, _ report: Report?, since: String) -> Bool {
     let isOpen = openStatuses.contains { $0 == order.orderStatus }
-    let isUnread = order.orderStatus == .completed && report?.reportStatus?.isSigned != true
+    let isUnread = order.orderStatus == .completed && report?.isRead != true
     return isOpen || isUnread || [order.updatedAt, report?.updatedAt].contains { $0 ?? "" >= since }
   }
 

@@ -76,7 +76,7 @@ package struct BoardCheck {
     var isSigned = false
     try await records.forEach(in: order.key.partition, filter: Report.with(\.reportStatus)) { item in
       let report = Report(item)
-      if report.orderId == order.orderId, report.reportStatus?.isSigned == true { isSigned = true }
+      if report.orderId == order.orderId, report.isRead { isSigned = true }
     }
     return isSigned
   }

@@ -37,7 +37,8 @@ function timesOf(order) {
 
 export function ordersOf(patient) {
   return patient.orders.flatMap((order) => {
-    const isReported = order.orderStatus === "COMPLETED" && ["FINAL", "AMENDED"].includes(order.reportStatus);
+    const isSigned = ["FINAL", "AMENDED"].includes(order.reportStatus) && !order.isWithdrawn;
+    const isReported = order.orderStatus === "COMPLETED" && isSigned;
     const list = LISTS.find(({ id }) => id === (isReported ? "REPORTED" : order.orderStatus));
     if (!list) return [];
     const times = timesOf(order);

@@ -21,6 +21,9 @@ package struct ReportSchema: ChartSchema, StatusSchema, ExaminationSchema, Repor
 extension Report {
   /// False also if the text was withdrawn.
   var hasText: Bool { self.findingsText ?? self.impressionText != nil }
+  /// Its signed text was taken back, so the examination is unread again.
+  package var isWithdrawn: Bool { self.reportStatus == .amended && self.versionCount > 1 && !hasText }
+  package var isRead: Bool { self.reportStatus?.isSigned == true && !isWithdrawn }
 }
 
 /// A stored ``ReportVersion``.

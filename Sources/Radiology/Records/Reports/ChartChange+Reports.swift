@@ -34,12 +34,12 @@ extension ChartChange {
       setStatus(\.reportStatus, of: report, to: status, at: at)
     }
     // The board finds unread examinations by the lack of this.
-    order.reportedAt = report.amendedAt ?? report.finalizedAt
+    order.reportedAt = report.isWithdrawn ? nil : report.amendedAt ?? report.finalizedAt
     if !isLatest {
       let isLate = time.ms <= report.timeMs(of: \.reportStatus)
       let reason = isLate ? "the message is late; the report's later texts stay" : "the signed report stays"
       warn("\(fields.result.field.place): \(reason)")
-    } else if current.isSigned, current.findings ?? current.impression == nil {
+    } else if current.isSigned, current.findings ?? current.impression == nil, !version.isWithdrawal {
       warn("OBX-5: the report is signed and has no text")
     }
   }
