@@ -46,11 +46,12 @@ struct OrderMove {
     let chart = try await set.look(atChartOf: source.patientID)
     for order in orders {
       let id = order.orderId ?? order.id
-      let reports = chart.all(Report.self).filter { $0.orderId == id }.map(\.id)
-      let parts = chart.filter {
+      let reports = chart.all(Report.self).filter { $0.orderId == id }
+      var parts = chart.filter {
         $0 !== order.item && $0.key.kind != .charge
-          && (ChartItem($0).orderId == id || VersionItem($0).versionOf.map(reports.contains) == true)
+          && (ChartItem($0).orderId == id || VersionItem($0).versionOf.map(reports.map(\.id).contains) == true)
       }
+      for report in reports { parts += try await latePDFs(of: report, in: chart) }
       // No entry moves, since a payment may be recorded where the gateway cannot see it.
       try await change.bill(of: Order(try await set.item(order.key))).creditAll()
       set.expect((parts + [order.item]).map { RecordKey(patient: target.patientID, $0.key.sort) })
@@ -62,6 +63,16 @@ struct OrderMove {
       if moved.orderStatus != .cancelled { try await change.bill(of: moved).billAgain() }
       try await change.updateNotices(of: moved)
     }
+  }
+
+  /// Filing may add a PDF after the chart was read. The commit fails if it adds one after this read.
+  private func latePDFs(of report: Report, in chart: [RecordItem]) async throws -> [RecordItem] {
+    var late: [RecordItem] = []
+    for text in SignedReport.history(of: report, versions: chart.versions(of: report)) {
+      let key = RecordKey(report.key.partition, text.documentSort(report: report.id))
+      if !chart.contains(where: { $0.key == key }) { late.append(try await set.item(key)) }
+    }
+    return late.filter(\.exists)
   }
 
   @discardableResult
