@@ -144,8 +144,10 @@ class Sequence:
     def pay(self):
         if exam := self.exam(lambda each: each.status == "COMPLETED" and self.model.owed(each).status == "PENDING"):
             charge = self.model.owed(exam)
-            owed = {"procedureCode": {"S": charge.code}, "chargeAmount": {"N": str(PRICE)}, "paymentStatus": {"S": "PENDING"}}
-            (item,) = [each for each in self.items(exam.patient, "BILLING") if all(each[name] == owed[name] for name in owed)]
+            bill = self.items(exam.patient, "BILLING")
+            credited = [each["credits"] for each in bill if "credits" in each]
+            unsettled = [each for each in bill if "credits" not in each and each["transactionId"] not in credited]
+            (item,) = [each for each in unsettled if each["procedureCode"]["S"] == charge.code]
             update = {"UpdateExpression": "SET paymentStatus = :s", "ExpressionAttributeValues": {":s": {"S": "PAID"}}}
             insist(lambda: self.site.client.update_item(TableName=TABLE, Key={"PK": item["PK"], "SK": item["SK"]}, **update))
             charge.status = "PAID"
