@@ -232,7 +232,7 @@ def test_a_title_makes_a_form_unless_it_names_the_ordered_procedure(chart):
 def test_a_withdrawn_report_says_so(site, chart):
     chart.mdm("T02", "a", tx("Wrong side."), ed(pdf(1)), ordered=True)
     chart.filed("CURRENT")
-    chart.mdm("T11", "a", answer="AA.*no text")
+    chart.mdm("T11", "a", answer="AA")
     assert chart.files("ATTACHMENT") == {pdf(1): "WITHDRAWN"}
     until(lambda: "WITHDRAWN. Do not use" in site.text(*chart.filed("WITHDRAWN")))
 
