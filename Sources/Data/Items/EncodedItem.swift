@@ -39,6 +39,23 @@ public struct EncodedItem: Hashable, Sendable {
     try withValue(named: name) { (cursor) throws(MalformedBytes) in try cursor.value(levels: 0) }
   }
 
+  /// The same without a copy, for a key.
+  public func keyValue(named name: [UInt8]) throws(MalformedBytes) -> EncodedKeyValue? {
+    try withValue(named: name) { (cursor) throws(MalformedBytes) in
+      switch try cursor.tag() {
+      case let tag where tag == .string || tag == .binary:
+        let count = try cursor.blob().count
+        let contents = bytes[cursor.position - count..<cursor.position]
+        return EncodedKeyValue(type: tag == .string ? .string : .binary, contents: contents, sizeBytes: count)
+      case .number:
+        let start = cursor.position
+        let size = try cursor.sizeOfNumber()
+        return EncodedKeyValue(type: .number, contents: bytes[start..<cursor.position], sizeBytes: size)
+      default: return EncodedKeyValue(type: nil, contents: [], sizeBytes: 0)
+      }
+    }
+  }
+
   /// The canonical bytes of the top-level attribute `name`, tag included, without decoding anything.
   public func encodedValue(named name: [UInt8]) throws(MalformedBytes) -> ArraySlice<UInt8>? {
     let range = try withValue(named: name) { (cursor) throws(MalformedBytes) -> Range<Int> in

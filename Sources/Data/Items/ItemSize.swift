@@ -128,7 +128,7 @@ extension EncodedCursor {
     return size
   }
 
-  private mutating func sizeOfNumber() throws(MalformedBytes) -> Int {
+  mutating func sizeOfNumber() throws(MalformedBytes) -> Int {
     guard let measured = Number.measure(ordered: input, at: position, end: end) else {
       throw MalformedBytes("a number is malformed")
     }

@@ -13,11 +13,17 @@ public enum KeyCodec {
   /// Appends a partition key. `value` is a string, number or binary; another type is a bug of the caller and traps.
   public static func appendPartition(_ value: AttributeValue, to bytes: inout [UInt8]) {
     switch value {
-    case .string(let text): appendEscaped(text, to: &bytes)
-    case .binary(let data): appendEscaped(data, to: &bytes)
+    case .string(let text): text.withUnsafeBytes { appendEscaped($0, to: &bytes) }
+    case .binary(let data): data.withUnsafeBytes { appendEscaped($0, to: &bytes) }
     case .number(let number): number.append(orderedTo: &bytes)
     default: fatalError("A partition key is a string, a number or a binary.")
     }
+  }
+
+  /// The same for a value that was not decoded.
+  public static func appendPartition(_ value: EncodedKeyValue, to bytes: inout [UInt8]) {
+    guard let type = value.type else { fatalError("A partition key is a string, a number or a binary.") }
+    value.contents.withUnsafeBytes { type == .number ? bytes.append(contentsOf: $0) : appendEscaped($0, to: &bytes) }
   }
 
   /// Appends a sort key, the last component. `value` is a string, number or binary; another type traps.
@@ -55,7 +61,7 @@ public enum KeyCodec {
     }
   }
 
-  private static func appendEscaped(_ value: [UInt8], to bytes: inout [UInt8]) {
+  private static func appendEscaped(_ value: UnsafeRawBufferPointer, to bytes: inout [UInt8]) {
     if value.contains(0) {
       for byte in value {
         bytes.append(byte)
