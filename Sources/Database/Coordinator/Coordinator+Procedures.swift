@@ -11,7 +11,17 @@ struct RunningProcedures {
     let deadline: Instant
     /// The token of the round's first request. The others follow it.
     var firstStep: UInt64 = 0
-    var results: [StepResult?] = []
+    /// One for each request of the round. A request counts as failed until it ends.
+    var results: [StepResult] = []
+    /// How many requests of the round have not ended.
+    var openCount: Int = 0
+
+    mutating func beginRound(of count: Int, from step: UInt64) {
+      firstStep = step
+      results.removeAll(keepingCapacity: true)
+      results += repeatElement(.failed(.outcomeUnknown), count: count)
+      openCount = count
+    }
   }
 
   /// By the caller's token.
@@ -42,7 +52,8 @@ struct RunningProcedures {
       }
     let position: Int = Int(step - runs.values[place].firstStep)
     runs.values[place].results[position] = result
-    if runs.values[place].results.allSatisfy({ $0 != nil }) { ready.append(token) }
+    runs.values[place].openCount -= 1
+    if runs.values[place].openCount == 0 { ready.append(token) }
   }
 }
 
@@ -98,8 +109,11 @@ extension Coordinator {
     guard !procedures.ready.isEmpty, let map = catalog.shardMap else { return }
     var context: ProcedureContext = ProcedureContext(coordinator: self, map: map, number: procedures.number)
     while let token = procedures.ready.popFirst(), var run = procedures.runs.removeValue(forKey: token) {
-      switch run.procedure.next(after: run.results.compactMap { $0 }, &context) {
-      case .ask(let steps): ask(steps, for: run, token, now: now)
+      switch run.procedure.next(after: run.results, &context) {
+      case .ask(let steps):
+        run.beginRound(of: steps.count, from: procedures.nextStep)
+        procedures.runs[token] = run
+        ask(steps, for: token, until: run.deadline, now: now)
       case .finish(let outcome, let afterwards):
         end(token, outcome)
         for step in afterwards { submit(.step(step), token: takeStepToken(), now: now) }
@@ -108,15 +122,13 @@ extension Coordinator {
     procedures.number = context.number
   }
 
-  private func ask(_ steps: [ProcedureStep], for run: RunningProcedures.Run, _ token: UInt64, now: Instant) {
-    procedures.runs[token] = RunningProcedures.Run(
-      procedure: run.procedure, deadline: run.deadline, firstStep: procedures.nextStep, results: steps.map { _ in nil })
+  private func ask(_ steps: [ProcedureStep], for token: UInt64, until deadline: Instant, now: Instant) {
     if steps.isEmpty { procedures.ready.append(token) }
     for step in steps {
       let own: UInt64 = takeStepToken()
       procedures.owners[own] = token
-      calls[own] = PendingCall(token: own, call: .step(step), deadline: run.deadline, stage: .single, shard: step.shard)
-      if run.deadline <= now { expire(own) } else { send(own, now: now) }
+      calls[own] = PendingCall(token: own, call: .step(step), deadline: deadline, stage: .single, shard: step.shard)
+      if deadline <= now { expire(own) } else { send(own, now: now) }
     }
   }
 

@@ -48,6 +48,8 @@ public struct RequestTraits: OptionSet, Sendable {
   public static let forService: RequestTraits = .init(rawValue: 32)
   /// It concerns no items, so a shard still takes it after its split. Others get `wrongShard` there.
   public static let outlivesSplit: RequestTraits = .init(rawValue: 64)
+  /// The leader may need several turns of its loop to evaluate it.
+  public static let takesSteps: RequestTraits = .init(rawValue: 128)
 }
 
 enum FeatureRequests {

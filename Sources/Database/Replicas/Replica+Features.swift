@@ -11,7 +11,7 @@ protocol LeaderRequest: FeatureRequest {
   ///   - entryBytesMax: the size at which an entry should be split.
   func evaluate(on shard: ShardMachine, timeMs: UInt64, entryBytesMax: Int) -> FeatureVerdict
 
-  /// The same for a request that may need several steps.
+  /// The same for a request with the trait ``RequestTraits/takesSteps``.
   func step(_ progress: TransactionProgress, on shard: ShardMachine, timeMs: UInt64, entryBytesMax: Int)
     -> FeatureVerdict
 }
@@ -48,14 +48,26 @@ extension Replica {
     var stamp: OperationStamp? = request.stamp
     if case .handled(let answer) = admit(request, &stamp, to: to, now: now) { return answer }
     let timeMs: UInt64 = issueTimeMs(stamp, now: now)
-    switch change.step(progress ?? TransactionProgress(), on: shard, timeMs: timeMs, entryBytesMax: entryBytesMax / 2) {
+    let verdict: FeatureVerdict =
+      if let progress {
+        change.step(progress, on: shard, timeMs: timeMs, entryBytesMax: entryBytesMax / 2)
+      } else {
+        change.evaluate(on: shard, timeMs: timeMs, entryBytesMax: entryBytesMax / 2)
+      }
+    switch verdict {
     case .unfinished: break
     case .refuse(let refusal): answerWithoutEntry(.refused(refusal), after: nil, nil, to: to)
     case .answer(let answer, let after): answerWithoutEntry(answer, after: after, stamp, to: to)
     case .propose(let entries, let answer):
-      let payloads: [[UInt8]] = Self.payloads(of: entries, stamp)
-      guard payloads.allSatisfy({ $0.count <= changeBytesMax }) else { return refuseAsTooLarge(stamp, to: to) }
-      for (entry, payload) in zip(entries, payloads) {
+      guard let last = entries.last else { fatalError("A proposal has no entry.") }
+      // Only the last entry carries the stamp: without it the request has not taken effect.
+      let earlier: [[UInt8]] = entries.dropLast().map { Self.payload(of: $0, nil) }
+      let stamped: [UInt8] = Self.payload(of: last, stamp)
+      guard stamped.count <= changeBytesMax, earlier.allSatisfy({ $0.count <= changeBytesMax }) else {
+        return refuseAsTooLarge(stamp, to: to)
+      }
+      for (number, entry) in entries.enumerated() {
+        let payload: [UInt8] = number < earlier.count ? earlier[number] : stamped
         guard let position: LogPosition = append(payload) else { return notLeader }
         entry.proposed(to: shard, at: position.index)
       }
@@ -66,14 +78,9 @@ extension Replica {
     return nil
   }
 
-  /// Only the last entry carries the stamp: without it the request has not taken effect.
-  private static func payloads(of entries: [any ShardEntry], _ stamp: OperationStamp?) -> [[UInt8]] {
-    entries.enumerated().map { (number, entry) in
-      let command: ShardCommand = .entry(entry)
-      let stamped: [UInt8]? = (number == entries.count - 1 ? stamp : nil).map { stamp in
-        EntryEnvelope.encode(stamp, nil, sizeHint: command.sizeHint) { command.encode(into: &$0) }
-      }
-      return stamped ?? command.encode()
-    }
+  private static func payload(of entry: any ShardEntry, _ stamp: OperationStamp?) -> [UInt8] {
+    let command: ShardCommand = .entry(entry)
+    guard let stamp else { return command.encode() }
+    return EntryEnvelope.encode(stamp, nil, sizeHint: command.sizeHint) { command.encode(into: &$0) }
   }
 }

@@ -9,7 +9,7 @@ struct PreparedItems {
   /// The first reason why a participant has no findings.
   private(set) var failure: CallOutcome?
   /// Another attempt with the same token still holds a lock. It cannot commit, so the lock goes soon.
-  let meetsOtherAttempt: Bool
+  private(set) var meetsOtherAttempt: Bool = false
   /// The participants that have split or are about to.
   private(set) var splitting: [ShardID] = []
   /// The sizes of the items, if the token had committed before a split separated them.
@@ -18,14 +18,15 @@ struct PreparedItems {
   /// - Parameter results: one for each participant. The first participant's answer to ``AskToken`` may follow.
   init(_ results: ArraySlice<StepResult>, of participants: [Participant]) {
     findings = Array(repeating: .conflict, count: participants.reduce(0) { $0 + $1.positions.count })
-    meetsOtherAttempt = results.contains { $0.transaction == .pending }
-    for (participant, result) in zip(participants, results) where result.transaction != .pending {
-      guard case .findings(let part) = result.transaction else {
-        note(result, at: participant.shard)
-        continue
+    locked.reserveCapacity(participants.count)
+    for (participant, result) in zip(participants, results) {
+      switch result.transaction {
+      case .findings(let part):
+        participant.insert(part, into: &findings)
+        if part.allSatisfy({ $0.answer != nil }) { locked.append(participant) }
+      case .pending: meetsOtherAttempt = true
+      default: note(result, at: participant.shard)
       }
-      participant.insert(part, into: &findings)
-      if part.allSatisfy({ $0.answer != nil }) { locked.append(participant) }
     }
     guard let result = results.dropFirst(participants.count).first else { return }
     switch result.transaction {

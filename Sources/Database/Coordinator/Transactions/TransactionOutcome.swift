@@ -38,6 +38,7 @@ struct Participant {
   /// In the order in which the shards first appear.
   static func all(of keys: [RowKey], _ map: ShardMap) -> [Participant] {
     var all: [Participant] = []
+    all.reserveCapacity(keys.count)
     for (position, key) in keys.enumerated() {
       let shard: ShardID = map.shard(for: key.hash).id
       if let known = all.firstIndex(where: { $0.shard == shard }) {
@@ -55,6 +56,16 @@ struct Participant {
   /// Writes this shard's part into a list for the whole request.
   func insert<Element>(_ part: [Element], into whole: inout [Element]) {
     for (position, element) in zip(positions, part) { whole[position] = element }
+  }
+}
+
+extension [ItemFinding] {
+  /// The answers of the items that passed.
+  var answers: [WriteAnswer] {
+    var answers: [WriteAnswer] = []
+    answers.reserveCapacity(count)
+    for case .passed(let answer) in self { answers.append(answer) }
+    return answers
   }
 }
 

@@ -153,10 +153,10 @@ struct WriteTransaction: Procedure {
   }
 
   private mutating func written(_ result: StepResult) -> ProcedureRound {
-    guard !result.metSplit else { return releaseClaim(then: .yielding([participants[0].shard])) }
-    switch result.transaction {
+    switch result.metClosedShard ? .draining : result.transaction {
+    case .draining: return releaseClaim(then: .yielding([participants[0].shard]))
     case .findings(let findings):
-      let answers: [WriteAnswer] = findings.compactMap(\.answer)
+      let answers: [WriteAnswer] = findings.answers
       guard answers.count == actions.count else { return releaseClaim(.transaction(.cancelled(findings))) }
       return .finish(.transaction(.committed(answers)))
     case nil:
@@ -231,7 +231,7 @@ struct WriteTransaction: Procedure {
     guard zip(actions, items.findings).reduce(0, { $0 + $1.0.bytes($1.1) }) <= TransactionLimits.bytesMax else {
       return abort(items, then: .cancelling(.failed(.invalid(TransactionLimits.tooLarge))))
     }
-    let answers: [WriteAnswer] = items.findings.compactMap(\.answer)
+    let answers: [WriteAnswer] = items.findings.answers
     guard answers.count == actions.count else {
       return abort(items, then: .cancelling(.transaction(.cancelled(items.findings))))
     }

@@ -5,7 +5,7 @@ public import Bytes
 /// Evaluates and applies a transaction whose items all lie in this shard.
 public struct WriteTogether: FeatureRequest {
   public static let tag: UInt8 = 70
-  public static let traits: RequestTraits = [.stamped, .needsRoom, .changesItems]
+  public static let traits: RequestTraits = [.stamped, .needsRoom, .changesItems, .takesSteps]
 
   public var id: TransactionID
   public var token: ClientToken?
@@ -35,7 +35,7 @@ public struct WriteTogether: FeatureRequest {
 /// Evaluates this shard's part of a transaction. If every action passes, the shard locks the items and logs their new images.
 public struct PrepareTransaction: FeatureRequest {
   public static let tag: UInt8 = 71
-  public static let traits: RequestTraits = [.stamped, .needsRoom]
+  public static let traits: RequestTraits = [.stamped, .needsRoom, .takesSteps]
 
   public var id: TransactionID
   /// A hash that the home shard owns.

@@ -67,7 +67,19 @@ public enum TransactionAnswer: Equatable, Sendable {
     case findings, items, pending, committed, aborted, tokenMismatch, repeated, draining
   }
 
+  // Every replica makes these answers in each transaction that commits.
+  private static let encodedDone: Answer = done.encode()
+  private static let encodedCommitted: Answer = committed.encode()
+
   public var encoded: Answer {
+    switch self {
+    case .done: Self.encodedDone
+    case .committed: Self.encodedCommitted
+    default: encode()
+    }
+  }
+
+  private func encode() -> Answer {
     var writer: ByteWriter = ByteWriter(capacity: 32)
     switch self {
     case .done: writer.u8(Tag.done.rawValue)

@@ -23,6 +23,9 @@ extension Node {
   var mayContinueLongTransaction: Bool { longTransactions.count > 0 && !isPausing }
 
   func begin(feature request: Request, to: ReplyTo, _ replica: Replica, now: Instant) {
+    guard case .feature(let feature) = request.operation, feature.has(.takesSteps) else {
+      return pass(request, to: to, replica, now: now, progress: nil)
+    }
     let new: LongTransactions.Waiting = .init(request: request, to: to, progress: TransactionProgress(clock: clock))
     guard step(new, replica, now: now) else { return }
     guard longTransactions.count < LongTransactions.countMax else {
@@ -43,9 +46,12 @@ extension Node {
 
   /// Returns whether another step is needed.
   private func step(_ work: LongTransactions.Waiting, _ replica: Replica, now: Instant) -> Bool {
-    let made: Answer? =
-      refusal(of: work.request, replica) ?? replica.submit(work.request, to: work.to, now: now, progress: work.progress)
-    if let made { answer(work.to, made, term: replica.raft.term) }
+    pass(work.request, to: work.to, replica, now: now, progress: work.progress)
     return work.progress.isUnfinished
+  }
+
+  private func pass(_ request: Request, to: ReplyTo, _ replica: Replica, now: Instant, progress: TransactionProgress?) {
+    let made: Answer? = refusal(of: request, replica) ?? replica.submit(request, to: to, now: now, progress: progress)
+    if let made { answer(to, made, term: replica.raft.term) }
   }
 }

@@ -10,8 +10,7 @@ import Store
 /// between the evaluation of a transaction and its commit.
 public final class ItemLocks: ShardFeature {
   private unowned let shard: ShardMachine
-  /// The applied entries of each transaction. Each is also a row.
-  private var prepared: [TransactionID: [LockItems]] = [:]
+  private var prepared: [TransactionID: Prepared] = [:]
   private var applied: [RowKey: Lock] = [:]
   /// Locks that this leader has proposed, with the index of their entry.
   private var proposed: [RowKey: (lock: Lock, index: LogIndex)] = [:]
@@ -25,6 +24,14 @@ public final class ItemLocks: ShardFeature {
     var writes: Bool
   }
 
+  /// The applied ``LockItems`` entries of one transaction. Each is also a row.
+  private struct Prepared {
+    let home: UInt64
+    /// Parts are numbered from 0, and are applied in that order.
+    let lastPart: UInt8
+    let changes: [PlannedChange]
+  }
+
   init(_ shard: ShardMachine) { self.shard = shard }
 
   public var isEmpty: Bool { applied.isEmpty && proposed.isEmpty }
@@ -34,7 +41,7 @@ public final class ItemLocks: ShardFeature {
 
   /// The prepared transactions with a hash of their home shard, ascending.
   public var owners: [(id: TransactionID, home: UInt64)] {
-    prepared.map { (id: $0.key, home: $0.value[0].home) }.ordered { $0.id < $1.id }
+    prepared.map { (id: $0.key, home: $0.value.home) }.ordered { $0.id < $1.id }
   }
 
   public func isLocked(_ key: RowKey) -> Bool { self[key] != nil }
@@ -47,7 +54,7 @@ public final class ItemLocks: ShardFeature {
     prepared[id] != nil || proposed.values.contains { $0.lock.owner == id }
   }
 
-  func changes(of id: TransactionID) -> [PlannedChange] { prepared[id]?.flatMap(\.changes) ?? [] }
+  func changes(of id: TransactionID) -> [PlannedChange] { prepared[id]?.changes ?? [] }
 
   func propose(_ entry: LockItems, at index: LogIndex) {
     #if GANTRY_PLANTS
@@ -76,23 +83,22 @@ public final class ItemLocks: ShardFeature {
     var writer: ByteWriter = ByteWriter(capacity: entry.sizeHint)
     entry.encode(into: &writer)
     shard.store.requireFormat(StoreFormat.transactions)
-    shard.store.put(StateRow.key(.locks, entry.id, part: entry.part), writer.bytes)
+    shard.store.put(StateRow.locks(entry.id, part: entry.part), writer.bytes)
     guard !proposed.isEmpty else { return }
     for change in entry.changes where proposed[change.key]?.index == index { proposed[change.key] = nil }
   }
 
   /// Releases the transaction's locks and returns its changes.
   func remove(_ id: TransactionID) -> [PlannedChange] {
-    guard let entries = prepared.removeValue(forKey: id) else { return [] }
-    for entry in entries {
-      shard.store.delete(StateRow.key(.locks, id, part: entry.part))
-      for change in entry.changes { applied[change.key] = nil }
-    }
-    return entries.flatMap(\.changes)
+    guard let held = prepared.removeValue(forKey: id) else { return [] }
+    for part in 0...held.lastPart { shard.store.delete(StateRow.locks(id, part: part)) }
+    for change in held.changes { applied[change.key] = nil }
+    return held.changes
   }
 
   private func hold(_ entry: LockItems) {
-    prepared[entry.id, default: []].append(entry)
+    let all: [PlannedChange] = entry.part == 0 ? entry.changes : changes(of: entry.id) + entry.changes
+    prepared[entry.id] = Prepared(home: entry.home, lastPart: entry.part, changes: all)
     for change in entry.changes { applied[change.key] = Lock(owner: entry.id, home: entry.home, writes: change.writes) }
   }
 

@@ -28,6 +28,7 @@ extension [PlannedChange] {
 
   /// Splits the changes into runs of at most `bytesMax`. A larger change is a run of its own.
   func parts(bytesMax: Int) -> [[PlannedChange]] {
+    guard sizeHint > bytesMax else { return [self] }
     var parts: [[PlannedChange]] = []
     var room: Int = 0
     for change in self {

@@ -26,10 +26,18 @@ extension ShardMachine.Effect {
 }
 
 extension StateRow {
-  /// The key of a row about one transaction. `part` numbers several of them.
-  static func key(_ kind: Kind, _ id: TransactionID, part: UInt8 = 0) -> [UInt8] {
+  private static let locksPrefix: RowKey = key(.locks, .shardState)
+  private static let recordPrefix: RowKey = key(.transaction, .shardState)
+
+  /// The key of the row that holds one ``LockItems`` entry.
+  static func locks(_ id: TransactionID, part: UInt8) -> [UInt8] { key(prefix: locksPrefix, id, part: part) }
+
+  /// The key of a transaction's record.
+  static func record(_ id: TransactionID) -> [UInt8] { key(prefix: recordPrefix, id, part: 0) }
+
+  private static func key(prefix: RowKey, _ id: TransactionID, part: UInt8) -> [UInt8] {
     var writer: ByteWriter = ByteWriter(capacity: 32)
-    writer.raw(key(kind, .shardState).bytes)
+    writer.raw(prefix.bytes)
     id.encode(into: &writer)
     writer.u8(part)
     return writer.bytes

@@ -15,6 +15,13 @@ public final class TransactionRecords: ShardFeature {
     public var begin: BeginTransaction
     /// Set by the commit.
     var sizes: [UInt32]?
+    fileprivate let rowKey: [UInt8]
+
+    fileprivate init(begin: BeginTransaction, sizes: [UInt32]? = nil) {
+      self.begin = begin
+      self.sizes = sizes
+      rowKey = StateRow.record(begin.id)
+    }
 
     public var isCommitted: Bool { sizes != nil }
   }
@@ -91,7 +98,7 @@ public final class TransactionRecords: ShardFeature {
   func remove(_ id: TransactionID) {
     guard let record = records.removeValue(forKey: id) else { return }
     if let token = record.begin.token { byToken[token.text] = nil }
-    shard.store.delete(StateRow.key(.transaction, id))
+    shard.store.delete(record.rowKey)
   }
 
   private func keep(_ record: Record) {
@@ -99,7 +106,7 @@ public final class TransactionRecords: ShardFeature {
     var writer: ByteWriter = ByteWriter(capacity: 128)
     record.begin.encode(into: &writer)
     writer.optional(record.sizes) { $0.sizes($1) }
-    shard.store.put(StateRow.key(.transaction, record.begin.id), writer.bytes)
+    shard.store.put(record.rowKey, writer.bytes)
   }
 
   private func hold(_ record: Record) {

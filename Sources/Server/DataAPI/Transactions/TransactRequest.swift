@@ -39,6 +39,7 @@ struct TransactRequest {
   func checkedItems(in exchange: Exchange) throws(APIError) -> [TransactItem.Checked] {
     try checkModel()
     var items: [TransactItem.Checked] = []
+    items.reserveCapacity(elements?.count ?? 0)
     for element in elements ?? [] {
       guard let item = element.first, element.count == 1 else {
         throw .validation("TransactItems can only contain one of Check, Put, Update or Delete")

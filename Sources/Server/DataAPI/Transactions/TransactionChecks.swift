@@ -12,6 +12,7 @@ enum TransactionChecks {
     of tables: [TableHandle], _ build: (Int, TableHandle) throws(APIError) -> Part
   ) throws(APIError) -> [Part] {
     var parts: [Part] = []
+    parts.reserveCapacity(tables.count)
     do throws(APIError) {
       for table in tables { parts.append(try build(parts.count, table)) }
     } catch {
