@@ -35,9 +35,9 @@ public struct Condition: Hashable, Sendable {
   /// - Throws: what DynamoDB refuses, in the order in which it looks: syntax anywhere, then parentheses, functions and
   ///   reserved words anywhere, then placeholders, operands and types, one comparison or function after the other.
   public static func parse(
-    _ text: [UInt8], role: Role, context: inout ExpressionContext
+    _ text: [UInt8], role: Role, context: inout ExpressionContext, cache: SyntaxCache? = nil
   ) throws(ExpressionError) -> Condition {
-    Condition(try ConditionResolver.resolve(text, kind: role.kind, context: &context))
+    Condition(try ConditionResolver.resolve(text, kind: role.kind, context: &context, cache: cache))
   }
 
   /// Whether a path of it goes on below the attribute `name`.
@@ -111,11 +111,11 @@ public enum Comparator: UInt8, CaseIterable, Sendable {
 }
 
 extension Condition {
-  public indirect enum Operand: Hashable, Sendable {
+  public enum Operand: Hashable, Sendable {
     case path(DocumentPath)
     case value(AttributeValue)
     /// Of a path or a value, never of another size.
-    case size(Operand)
+    indirect case size(Operand)
 
     public var path: DocumentPath? {
       guard case .path(let path) = self else { return nil }
@@ -144,6 +144,9 @@ extension Condition.Node {
     case .all(let terms), .any(let terms): for term in terms { term.visitPaths(body) }
     case .not(let term): term.visitPaths(body)
     case .exists(let path), .notExists(let path): body(path)
+    case .compare(_, let left, let right), .beginsWith(let left, let right), .contains(let left, let right):
+      left.visitPaths(body)
+      right.visitPaths(body)
     default: for operand in operands { operand.visitPaths(body) }
     }
   }

@@ -1,5 +1,5 @@
 /// The functions of conditions. Names are case-sensitive.
-enum ConditionFunction: String {
+enum ConditionFunction: String, CaseIterable {
   case attributeExists = "attribute_exists"
   case attributeNotExists = "attribute_not_exists"
   case attributeType = "attribute_type"
@@ -7,7 +7,10 @@ enum ConditionFunction: String {
   case contains = "contains"
   case size = "size"
 
-  init?(_ name: [UInt8]) { self.init(rawValue: String(decoding: name, as: UTF8.self)) }
+  init?(_ name: [UInt8]) {
+    guard let function = Self.allCases.first(where: { $0.rawValue.utf8.elementsEqual(name) }) else { return nil }
+    self = function
+  }
 
   var operandCount: Int {
     switch self {

@@ -20,14 +20,17 @@ struct ConditionParser {
     var isParenthesised = false
   }
 
-  static func parse(_ text: [UInt8], kind: ExpressionKind) throws(ExpressionError) -> (ParsedNode, TokenCursor) {
+  /// After the syntax, it checks reserved words and the limits of paths.
+  static func parse(_ text: [UInt8], kind: ExpressionKind) throws(ExpressionError) -> ParsedNode {
     var parser = ConditionParser(cursor: try TokenCursor(text, kind: kind))
     let parsed = try parser.condition()
     let node = try parser.truth(of: parsed)
     guard parser.cursor.current.kind == .end else { throw parser.cursor.syntaxError() }
     if parser.hasRedundantParentheses { throw kind.redundantParentheses }
     if parser.operators > ExpressionLimits.operatorsMax { throw parser.tooManyOperators }
-    return (node, parser.cursor)
+    try node.checkReservedWords(kind)
+    try parser.cursor.checkPathFault()
+    return node
   }
 
   private init(cursor: TokenCursor) { self.cursor = cursor }

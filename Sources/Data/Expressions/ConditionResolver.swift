@@ -6,12 +6,11 @@ struct ConditionResolver {
   private var context: ExpressionContext
 
   static func resolve(
-    _ text: [UInt8], kind: ExpressionKind, context: inout ExpressionContext
+    _ text: [UInt8], kind: ExpressionKind, context: inout ExpressionContext, cache: SyntaxCache?
   ) throws(ExpressionError) -> Condition.Node {
-    let (parsed, cursor) = try ConditionParser.parse(text, kind: kind)
+    let parsed =
+      if let cache { try cache.condition(text, kind: kind) } else { try ConditionParser.parse(text, kind: kind) }
     var resolver = ConditionResolver(kind: kind, context: context)
-    try parsed.checkReservedWords(kind)
-    try cursor.checkPathFault()
     let node = try resolver.node(parsed)
     context = resolver.context
     return node
@@ -36,6 +35,7 @@ struct ConditionResolver {
 
   private mutating func nodes(_ terms: [ParsedNode]) throws(ExpressionError) -> [Condition.Node] {
     var nodes: [Condition.Node] = []
+    nodes.reserveCapacity(terms.count)
     for term in terms { nodes.append(try node(term)) }
     return nodes
   }
@@ -47,12 +47,13 @@ struct ConditionResolver {
   }
 
   private func checkBounds(_ low: AttributeValue, _ high: AttributeValue) throws(ExpressionError) {
+    let order = low.order(to: high)
+    if let order, order <= 0 { return }
     let bounds =
       "lower bound operand: \(low.boundDescription), upper bound operand: \(high.boundDescription)"
-    guard let order = low.order(to: high) else {
+    guard order != nil else {
       throw kind.failure("The BETWEEN operator requires same data type for lower and upper bounds; \(bounds)")
     }
-    guard order > 0 else { return }
     throw kind.failure(
       "The BETWEEN operator requires upper bound to be greater than or equal to lower bound; \(bounds)")
   }
@@ -68,7 +69,7 @@ struct ConditionResolver {
 }
 
 /// An operand with its names and values.
-indirect enum ResolvedOperand {
+enum ResolvedOperand {
   case path(DocumentPath)
   case value(AttributeValue)
   case function(ConditionFunction, [ResolvedOperand])
@@ -87,6 +88,7 @@ extension ConditionResolver {
   /// Resolves in the order of the text, so that the first placeholder without a definition is the one reported.
   private mutating func operands(_ parsed: [ParsedNode]) throws(ExpressionError) -> [ResolvedOperand] {
     var resolved: [ResolvedOperand] = []
+    resolved.reserveCapacity(parsed.count)
     for node in parsed {
       switch node {
       case .path(let path): resolved.append(.path(try path.resolve(&context, kind)))

@@ -98,17 +98,14 @@ extension DocumentPath {
     return .overlap
   }
 
-  /// Refuses paths that overlap or conflict, as updates and projections do, and returns them in ascending order.
-  /// Neighbours tell for all: a path that others lie below comes right before them.
-  static func sortedIndependent(_ paths: [DocumentPath], kind: ExpressionKind) throws(ExpressionError)
-    -> [DocumentPath]
-  {
-    let sorted = paths.sorted()
-    if areSortedAndIndependent(sorted) { return sorted }
+  /// The error of an update or a projection whose paths overlap or conflict.
+  ///
+  /// - Parameter paths: in the order in which they are written.
+  static func clash(among paths: [DocumentPath], kind: ExpressionKind) -> ExpressionError {
     for wanted in [Relation.overlap, .conflict] {
       for (position, later) in paths.enumerated() {
         for earlier in paths[..<position] where earlier.relation(to: later) == wanted {
-          throw kind.failure(
+          return kind.failure(
             "Two document paths \(wanted) with each other; must remove or rewrite one of these paths; "
               + "path one: \(earlier.description), path two: \(later.description)")
         }
@@ -117,7 +114,8 @@ extension DocumentPath {
     fatalError("Neighbouring paths overlap or conflict, but no pair of paths does.")
   }
 
-  static func areSortedAndIndependent(_ paths: [DocumentPath]) -> Bool {
+  /// Neighbours tell for all: a path that others lie below comes right before them.
+  static func areSortedAndIndependent(_ paths: some Collection<DocumentPath>) -> Bool {
     for (one, next) in zip(paths, paths.dropFirst()) {
       guard one < next, one.relation(to: next) == .independent else { return false }
     }

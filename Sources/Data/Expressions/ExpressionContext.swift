@@ -50,6 +50,7 @@ public struct ExpressionContext: Sendable {
 
   /// - Throws: a substitution that no expression parsed with this context has used.
   public func checkAllUsed() throws(ExpressionError) {
+    guard nameIsUsed.contains(false) || valueIsUsed.contains(false) else { return }
     try ExpressionContext.check(
       unused: zip(names.map(\.placeholder), nameIsUsed).filter { !$0.1 }.map(\.0), in: "ExpressionAttributeNames")
     try ExpressionContext.check(

@@ -33,6 +33,8 @@ public enum ExpressionLimits {
   public static let listIndexMax = Int(Int32.max)
   /// Above what `operatorsMax` and `expressionBytesMax` allow, and low enough for recursion on a small stack.
   static let nestingMax = 350
+  /// Of the texts of one grammar in a ``SyntaxCache``. Their syntax can take a hundred times as much.
+  static let cachedBytesMax = 16 << 10
 }
 
 /// The five expression parameters of the API. The name is the prefix of their messages.

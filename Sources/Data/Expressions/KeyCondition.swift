@@ -60,9 +60,10 @@ public struct KeyConditionExpression: Hashable, Sendable {
   let node: Condition.Node
 
   public static func parse(
-    _ text: [UInt8], context: inout ExpressionContext
+    _ text: [UInt8], context: inout ExpressionContext, cache: SyntaxCache? = nil
   ) throws(ExpressionError) -> KeyConditionExpression {
-    KeyConditionExpression(node: try ConditionResolver.resolve(text, kind: .keyCondition, context: &context))
+    KeyConditionExpression(
+      node: try ConditionResolver.resolve(text, kind: .keyCondition, context: &context, cache: cache))
   }
 
   /// - Throws: operators, functions and operands that a key condition may not have, and two conditions on one key.

@@ -11,8 +11,21 @@ public struct Projection: Hashable, Sendable {
   /// - Throws: syntax errors, reserved words, undefined names, and paths of which one contains the other or that take
   ///   one value for both a map and a list.
   public static func parse(
-    _ text: [UInt8], context: inout ExpressionContext
+    _ text: [UInt8], context: inout ExpressionContext, cache: SyntaxCache? = nil
   ) throws(ExpressionError) -> Projection {
+    let parsed = if let cache { try cache.projection(text) } else { try parsePaths(text) }
+    var paths: [DocumentPath] = []
+    paths.reserveCapacity(parsed.count)
+    for path in parsed { paths.append(try path.resolve(&context, .projection)) }
+    let sorted = paths.sorted()
+    guard DocumentPath.areSortedAndIndependent(sorted) else {
+      throw DocumentPath.clash(among: paths, kind: .projection)
+    }
+    return Projection(sorted: sorted)
+  }
+
+  /// After the syntax, it checks reserved words and the limits of paths.
+  static func parsePaths(_ text: [UInt8]) throws(ExpressionError) -> [ParsedPath] {
     let kind = ExpressionKind.projection
     var cursor = try TokenCursor(text, kind: kind)
     var parsed = [try cursor.path()]
@@ -20,9 +33,7 @@ public struct Projection: Hashable, Sendable {
     guard cursor.current.kind == .end else { throw cursor.syntaxError() }
     for path in parsed { try path.checkReservedWords(kind) }
     try cursor.checkPathFault()
-    var paths: [DocumentPath] = []
-    for path in parsed { paths.append(try path.resolve(&context, kind)) }
-    return Projection(sorted: try DocumentPath.sortedIndependent(paths, kind: kind))
+    return parsed
   }
 
   /// Whole top-level attributes, as `AttributesToGet` and the projections of indexes name them.
@@ -112,8 +123,9 @@ extension DocumentPath {
     return groups
   }
 
-  static func topLevelNames(ofSorted paths: [DocumentPath]) -> [[UInt8]] {
+  static func topLevelNames(ofSorted paths: some Collection<DocumentPath>) -> [[UInt8]] {
     var names: [[UInt8]] = []
+    names.reserveCapacity(paths.count)
     for path in paths where names.last != path.topLevelName { names.append(path.topLevelName) }
     return names
   }

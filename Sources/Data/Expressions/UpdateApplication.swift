@@ -18,7 +18,7 @@ extension UpdateExpression {
     outcomes.reserveCapacity(actions.count)
     for action in actions { outcomes.append(try action.change.outcome(at: action.path, of: item)) }
     var result = item
-    try Application(paths: updatedPaths, outcomes: outcomes, exists: exists)
+    try Application(actions: actions, outcomes: outcomes, exists: exists)
       .change(&result, actions.indices, depth: 0)
     return result
   }
@@ -59,14 +59,16 @@ extension UpdateExpression.Operand {
 /// One update under way. The paths are ascending and independent, so those below one value are neighbours and all of
 /// them name attributes or all of them count elements.
 private struct Application {
-  let paths: [DocumentPath]
+  let actions: [UpdateExpression.Action]
   let outcomes: [Outcome]
   let exists: Bool
 
   func change(_ map: inout AttributeMap, _ range: Range<Int>, depth: Int) throws(UpdateError) {
-    for group in groups(range, depth) {
-      guard case .name(let name) = paths[group.lowerBound].components[depth] else { throw .invalidPath }
-      if paths[group.lowerBound].components.count == depth + 1 {
+    var rest = range
+    while let group = takeGroup(from: &rest, depth) {
+      let path = actions[group.lowerBound].path
+      guard case .name(let name) = path.components[depth] else { throw .invalidPath }
+      if path.components.count == depth + 1 {
         switch outcomes[group.lowerBound] {
         case .assign(let value): map[name] = value
         case .remove: map[name] = nil
@@ -98,10 +100,12 @@ private struct Application {
   private func change(_ list: inout [AttributeValue], _ range: Range<Int>, depth: Int) throws(UpdateError) {
     var removed: [Int] = []
     var appended: [AttributeValue] = []
-    for group in groups(range, depth) {
-      guard case .index(let index) = paths[group.lowerBound].components[depth] else { throw .invalidPath }
+    var rest = range
+    while let group = takeGroup(from: &rest, depth) {
+      let path = actions[group.lowerBound].path
+      guard case .index(let index) = path.components[depth] else { throw .invalidPath }
       let isPresent = index < list.count
-      if paths[group.lowerBound].components.count > depth + 1 {
+      if path.components.count > depth + 1 {
         guard isPresent else { throw .invalidPath }
         try change(&list[index], group, depth: depth + 1)
         continue
@@ -130,16 +134,13 @@ private struct Application {
     list.removeLast(indexes.count)
   }
 
-  /// Splits `range` by the component at `depth`.
-  private func groups(_ range: Range<Int>, _ depth: Int) -> [Range<Int>] {
-    var groups: [Range<Int>] = []
-    var start = range.lowerBound
-    for index in range where paths[index].components[depth] != paths[start].components[depth] {
-      groups.append(start..<index)
-      start = index
-    }
-    if start < range.upperBound { groups.append(start..<range.upperBound) }
-    return groups
+  /// Takes the first actions from `rest`: those that have the same component at `depth`.
+  private func takeGroup(from rest: inout Range<Int>, _ depth: Int) -> Range<Int>? {
+    guard let start = rest.first else { return nil }
+    let component = actions[start].path.components[depth]
+    let end = rest.dropFirst().first { actions[$0].path.components[depth] != component } ?? rest.upperBound
+    rest = end..<rest.upperBound
+    return start..<end
   }
 
   private func mayLeadNowhere(_ range: Range<Int>) -> Bool { !exists && outcomes[range].allSatisfy { $0 == .remove } }

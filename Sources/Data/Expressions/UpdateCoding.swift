@@ -27,7 +27,7 @@ extension UpdateExpression {
       let path = try DocumentPath(from: &reader)
       return Action(path: path, change: try Change(from: &reader, &pool))
     }
-    guard DocumentPath.areSortedAndIndependent(actions.map(\.path)) else {
+    guard DocumentPath.areSortedAndIndependent(actions.lazy.map(\.path)) else {
       throw MalformedBytes("the paths of an update are not in order or not independent")
     }
     self.actions = actions

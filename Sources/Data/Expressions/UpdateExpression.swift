@@ -28,37 +28,47 @@ public struct UpdateExpression: Hashable, Sendable {
     case difference(Operand, Operand)
   }
 
-  public indirect enum Operand: Hashable, Sendable {
+  public enum Operand: Hashable, Sendable {
     case path(DocumentPath)
     case value(AttributeValue)
-    case ifNotExists(DocumentPath, Operand)
-    case listAppend(Operand, Operand)
+    indirect case ifNotExists(DocumentPath, Operand)
+    indirect case listAppend(Operand, Operand)
   }
 
   init(actions: [Action]) { self.actions = actions }
+
+  /// - Throws: paths that overlap or conflict.
+  init(unsorted: [Action]) throws(ExpressionError) {
+    actions = unsorted.sorted { $0.path < $1.path }
+    guard DocumentPath.areSortedAndIndependent(actions.lazy.map(\.path)) else {
+      throw DocumentPath.clash(among: unsorted.map(\.path), kind: .update)
+    }
+  }
 
   /// For other languages. The caller has checked the operands.
   ///
   /// - Throws: paths that overlap or conflict.
   public init(changes: [(path: DocumentPath, change: Change)]) throws(ExpressionError) {
-    _ = try DocumentPath.sortedIndependent(changes.map { $0.path }, kind: .update)
-    actions = changes.map { Action(path: $0.path, change: $0.change) }.sorted { $0.path < $1.path }
+    try self.init(unsorted: changes.map { Action(path: $0.path, change: $0.change) })
   }
 
   /// - Parameter text: the expression in UTF-8.
   /// - Throws: what DynamoDB refuses without knowing the item, in the order in which it looks: syntax, reserved words,
   ///   functions, sections, names, values, overlapping and conflicting paths, operands of ADD and DELETE, and of SET.
   public static func parse(
-    _ text: [UInt8], context: inout ExpressionContext
+    _ text: [UInt8], context: inout ExpressionContext, cache: SyntaxCache? = nil
   ) throws(ExpressionError) -> UpdateExpression {
-    try UpdateResolver.resolve(text, context: &context)
+    try UpdateResolver.resolve(text, context: &context, cache: cache)
   }
 
   /// What the update writes or removes, ascending.
   public var updatedPaths: [DocumentPath] { actions.map(\.path) }
 
   /// The attributes of the item that the update changes, ascending, each once. Paths that it only reads do not count.
-  public var topLevelNames: [[UInt8]] { DocumentPath.topLevelNames(ofSorted: updatedPaths) }
+  public var topLevelNames: [[UInt8]] { DocumentPath.topLevelNames(ofSorted: actions.lazy.map(\.path)) }
+
+  /// Whether `name` is one of ``topLevelNames``.
+  public func changes(_ name: [UInt8]) -> Bool { actions.contains { $0.path.topLevelName == name } }
 
   /// The attributes that it changes or reads. A name may occur twice.
   public var referencedTopLevelNames: [[UInt8]] {
@@ -67,9 +77,7 @@ public struct UpdateExpression: Hashable, Sendable {
 
   /// Whether a path that it writes or reads goes on below the attribute `name`.
   public func leadsInto(_ name: [UInt8]) -> Bool {
-    actions.contains { action in
-      action.path.leadsInto(name) || action.change.operands.contains { $0.leadsInto(name) }
-    }
+    actions.contains { $0.path.leadsInto(name) || $0.change.leadsInto(name) }
   }
 
   /// What an action on the whole attribute `name` puts, adds or deletes, where the request alone tells its type: a value
@@ -116,6 +124,15 @@ extension UpdateExpression.Change {
     case .set(.operand(let operand)): [operand]
     case .set(.sum(let one, let other)), .set(.difference(let one, let other)): [one, other]
     case .remove, .add, .delete, .legacyAdd, .legacyDelete: []
+    }
+  }
+
+  fileprivate func leadsInto(_ name: [UInt8]) -> Bool {
+    switch self {
+    case .set(.operand(let operand)): operand.leadsInto(name)
+    case .set(.sum(let one, let other)), .set(.difference(let one, let other)):
+      one.leadsInto(name) || other.leadsInto(name)
+    case .remove, .add, .delete, .legacyAdd, .legacyDelete: false
     }
   }
 }

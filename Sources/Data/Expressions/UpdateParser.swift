@@ -42,7 +42,8 @@ struct UpdateParser {
     var isParenthesised = false
   }
 
-  static func parse(_ text: [UInt8]) throws(ExpressionError) -> (ParsedUpdate, TokenCursor) {
+  /// After the syntax, it checks reserved words and the limits of paths.
+  static func parse(_ text: [UInt8]) throws(ExpressionError) -> ParsedUpdate {
     var parser = UpdateParser(cursor: try TokenCursor(text, kind: .update))
     var update = ParsedUpdate()
     repeat {
@@ -52,7 +53,12 @@ struct UpdateParser {
       update.sections.append((section, actions))
     } while parser.cursor.current.kind != .end
     update.hasRedundantParentheses = parser.hasRedundantParentheses
-    return (update, parser.cursor)
+    for action in update.sections.lazy.flatMap(\.actions) {
+      try action.path.checkReservedWords(.update)
+      for operand in action.operands { try operand.checkReservedWords(.update) }
+    }
+    try parser.cursor.checkPathFault()
+    return update
   }
 
   private init(cursor: TokenCursor) { self.cursor = cursor }

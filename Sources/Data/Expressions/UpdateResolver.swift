@@ -6,15 +6,10 @@ struct UpdateResolver {
   private var context: ExpressionContext
 
   static func resolve(
-    _ text: [UInt8], context: inout ExpressionContext
+    _ text: [UInt8], context: inout ExpressionContext, cache: SyntaxCache?
   ) throws(ExpressionError) -> UpdateExpression {
-    let (parsed, cursor) = try UpdateParser.parse(text)
+    let parsed = if let cache { try cache.update(text) } else { try UpdateParser.parse(text) }
     if parsed.hasRedundantParentheses { context.harmlessFault = kind.redundantParentheses }
-    for action in parsed.sections.lazy.flatMap(\.actions) {
-      try action.path.checkReservedWords(kind)
-      for operand in action.operands { try operand.checkReservedWords(kind) }
-    }
-    try cursor.checkPathFault()
     var resolver = UpdateResolver(context: context)
     let expression = try resolver.resolve(parsed)
     context = resolver.context
@@ -37,6 +32,7 @@ struct UpdateResolver {
 
   private mutating func resolve(_ parsed: ParsedUpdate) throws(ExpressionError) -> UpdateExpression {
     var actions: [UpdateExpression.Action] = []
+    actions.reserveCapacity(parsed.sections.reduce(0) { $0 + $1.actions.count })
     for (position, section) in parsed.sections.enumerated() {
       for action in section.actions {
         let path = try action.path.resolve(&context, Self.kind)
@@ -45,24 +41,20 @@ struct UpdateResolver {
       guard parsed.sections[..<position].contains(where: { $0.name == section.name }) else { continue }
       throw Self.kind.failure("The \"\(section.name.rawValue)\" section can only be used once in an update expression;")
     }
-    _ = try DocumentPath.sortedIndependent(actions.map(\.path), kind: Self.kind)
-    return UpdateExpression(actions: actions.sorted { $0.path < $1.path })
+    return try UpdateExpression(unsorted: actions)
   }
 
   private mutating func change(_ action: ParsedUpdate.Action) throws(ExpressionError) -> UpdateExpression.Change {
-    var operands: [UpdateExpression.Operand] = []
-    for node in action.operands { operands.append(try operand(node, mayAppend: action.arithmetic == nil)) }
-    switch action.section {
-    case .remove: return .remove
-    case .add: return .add(try value(of: .add, operands[0]))
-    case .delete: return .delete(try value(of: .delete, operands[0]))
-    case .set: break
-    }
-    guard let arithmetic = action.arithmetic else { return .set(.operand(operands[0])) }
-    for case .value(let value) in operands where ValueType(of: value) != .number {
+    if action.section == .remove { return .remove }
+    let first = try operand(action.operands[0], mayAppend: action.arithmetic == nil)
+    if action.section == .add { return .add(try value(of: .add, first)) }
+    if action.section == .delete { return .delete(try value(of: .delete, first)) }
+    guard let arithmetic = action.arithmetic else { return .set(.operand(first)) }
+    let second = try operand(action.operands[1], mayAppend: false)
+    for case .value(let value) in [first, second] where ValueType(of: value) != .number {
       throw Self.kind.failure(OperandMessage.functionType(arithmetic.rawValue, ValueType(of: value).name))
     }
-    return .set(arithmetic == .plus ? .sum(operands[0], operands[1]) : .difference(operands[0], operands[1]))
+    return .set(arithmetic == .plus ? .sum(first, second) : .difference(first, second))
   }
 
   private func value(

@@ -1,6 +1,7 @@
 internal import Catalog
 internal import Coordinator
 package import Environment
+internal import Expressions
 internal import Items
 internal import NIOCore
 internal import Telemetry
@@ -31,6 +32,7 @@ package final class Service {
   package var quorumRegions: [String] = []
   let metrics: EdgeMetrics
   let longAnswers: LongAnswers
+  let syntaxCache: SyntaxCache
   private var tables = TableCache()
 
   /// - Parameter later: runs its argument when the loop has looked at its sockets.
@@ -48,6 +50,7 @@ package final class Service {
     self.region = region
     self.metrics = metrics
     longAnswers = LongAnswers(clock: clock, later: later)
+    syntaxCache = SyntaxCache()
   }
 
   /// The same service in front of another target.
@@ -69,6 +72,7 @@ package final class Service {
     quorumRegions = service.quorumRegions
     metrics = service.metrics
     longAnswers = service.longAnswers
+    syntaxCache = service.syntaxCache
   }
 
   package static let account = "000000000000"

@@ -5,13 +5,15 @@ package import Messages
 /// A table as the operations see it, made once for each version of the catalog.
 package final class TableHandle {
   package let table: Table
+  /// The attributes of the primary key, partition first.
+  let ownKeys: [KeyAttribute]
   /// Of the indexes, each once: attributes whose type an item must respect where it has them.
   let indexKeys: [KeyAttribute]
   /// In the order of their definitions.
   let indexes: [IndexHandle]
-  /// If several indexes have a key that an item violates, the service names the first in this order.
-  let indexesByName: [IndexDefinition]
-  /// Those that writes reach. They have checks of their own, and are left out of ``indexKeys`` and ``indexesByName``.
+  /// Each of ``indexKeys`` with each index that has it. If an item violates several, the service names the first.
+  let indexKeyUses: [(key: KeyAttribute, index: IndexDefinition)]
+  /// Those that writes reach. They have checks of their own, and are left out of ``indexKeys`` and ``indexKeyUses``.
   let vectorIndexes: [IndexHandle]
 
   init(_ table: Table) {
@@ -23,8 +25,11 @@ package final class TableHandle {
     where !own.contains(attribute) && !keys.contains(attribute) {
       keys.append(attribute)
     }
+    ownKeys = own
     indexKeys = keys
-    indexesByName = keyed.sorted { $0.name < $1.name }
+    indexKeyUses = keyed.sorted { $0.name < $1.name }.flatMap { index in
+      index.key.attributes.filter { !own.contains($0) }.map { (key: $0, index: index) }
+    }
     indexes = table.definition.indexes.compactMap { definition in
       table.index(named: definition.name).map { IndexHandle($0, definition, of: table) }
     }

@@ -9,7 +9,7 @@ enum DeleteItem {
     try request.checkValues()
     guard let key = request.key else { fatalError("A required member is missing after its check.") }
     try WriteReturns.checkOldOnly(request.returnValues)
-    let expressions = try ParsedExpressions(request)
+    let expressions = try ParsedExpressions(request, cache: exchange.service.syntaxCache)
     let returns = WriteReturns(request, update: nil)
     exchange.declare([RequestedAccess("DeleteItem", table: table, writing: key, request, expressions)])
     exchange.performWrite(on: table, returns: returns) { (table) throws(APIError) in

@@ -8,7 +8,7 @@ enum GetItem {
     try request.checkParameterMix()
     try request.checkValues()
     guard let key = request.key else { fatalError("A required member is missing after its check.") }
-    let expressions = try ParsedExpressions(request)
+    let expressions = try ParsedExpressions(request, cache: exchange.service.syntaxCache)
     let projection = expressions.projection
     let consistent = request.consistentRead
     let capacity = ConsumedCapacity.Detail(request.returnConsumedCapacity)

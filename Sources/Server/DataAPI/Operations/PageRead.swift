@@ -21,10 +21,10 @@ struct PageRead {
 
   /// - Parameter midway: as of ``ParsedExpressions``.
   /// - Throws: what DynamoDB refuses of the parameters that both operations have, in its order.
-  init(_ request: ItemRequest, midway: () throws(APIError) -> Void) throws(APIError) {
+  init(_ request: ItemRequest, cache: SyntaxCache? = nil, midway: () throws(APIError) -> Void) throws(APIError) {
     try request.checkParameterMix()
     try Self.checkSelect(request)
-    expressions = try ParsedExpressions(request, midway: midway)
+    expressions = try ParsedExpressions(request, cache: cache, midway: midway)
     indexName = request.indexName
     wantsAll = request.select == "ALL_ATTRIBUTES"
     countOnly = request.select == "COUNT"

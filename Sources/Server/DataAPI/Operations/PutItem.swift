@@ -11,7 +11,7 @@ enum PutItem {
     guard let item = request.item else { fatalError("A required member is missing after its check.") }
     try ItemChecks.checkNames(item)
     try WriteReturns.checkOldOnly(request.returnValues)
-    let expressions = try ParsedExpressions(request)
+    let expressions = try ParsedExpressions(request, cache: exchange.service.syntaxCache)
     let condition: Condition? = expressions.condition
     let returns = WriteReturns(request, update: nil)
     exchange.declare([RequestedAccess("PutItem", table: table, writing: item, request, expressions)])

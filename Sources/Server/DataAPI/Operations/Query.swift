@@ -7,7 +7,7 @@ internal import Messages
 enum Query {
   static func run(_ request: ItemRequest, _ exchange: Exchange) throws(APIError) {
     let table = try request.check(required: [])
-    let read = try PageRead(request) { () throws(APIError) in
+    let read = try PageRead(request, cache: exchange.service.syntaxCache) { () throws(APIError) in
       guard request.keyConditionExpression == nil, request.legacy?.keyConditions == nil else { return }
       throw .validation(
         "Either the KeyConditions or KeyConditionExpression parameter must be specified in the request.")

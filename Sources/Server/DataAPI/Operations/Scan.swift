@@ -26,7 +26,7 @@ enum Scan {
   static func run(_ request: ItemRequest, _ exchange: Exchange) throws(APIError) {
     let table = try request.check(required: [])
     var segment = Segment(0, of: 1)
-    var read = try PageRead(request) { () throws(APIError) in
+    var read = try PageRead(request, cache: exchange.service.syntaxCache) { () throws(APIError) in
       segment = try Self.segment(request)
     }
     if request.totalSegments == nil, request.exclusiveStartKey == nil { read.partsMin = partsOfNewTable }

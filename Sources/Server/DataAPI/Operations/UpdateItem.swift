@@ -12,7 +12,7 @@ enum UpdateItem {
     try request.checkValues()
     guard let key = request.key else { fatalError("A required member is missing after its check.") }
     if exchange.service.isStrict { try request.checkNestingOfOperands() }
-    let expressions = try ParsedExpressions(request)
+    let expressions = try ParsedExpressions(request, cache: exchange.service.syntaxCache)
     try expressions.checkHarmless(exchange.service)
     let update = expressions.update ?? .nothing
     let returns = WriteReturns(request, update: update)
@@ -37,8 +37,7 @@ enum UpdateItem {
   }
 
   static func checkLeavesKey(alone update: UpdateExpression, _ table: TableHandle) throws(APIError) {
-    let names = update.topLevelNames
-    for key in table.key.attributes where names.contains(key.name) {
+    for key in table.ownKeys where update.changes(key.name) {
       throw .invalid("Cannot update attribute \(key.text). This attribute is part of the key")
     }
   }
@@ -47,12 +46,9 @@ enum UpdateItem {
 extension UpdateItem {
   /// What can be said of indexes' keys before the item is known; the shard checks the rest.
   static func checkIndexKeys(_ update: UpdateExpression, _ table: TableHandle) throws(APIError) {
-    guard !table.indexKeys.isEmpty else { return }
-    for index in table.indexesByName {
-      for key in index.key.attributes where table.indexKeys.contains(key) {
-        guard let value = update.argument(for: key.name) else { continue }
-        try KeyChecks.checkIndexKey(value, key, index, inUpdate: true)
-      }
+    for (key, index) in table.indexKeyUses {
+      guard let value = update.argument(for: key.name) else { continue }
+      try KeyChecks.checkIndexKey(value, key, index, inUpdate: true)
     }
     for key in table.indexKeys where update.leadsInto(key.name) {
       throw ParsedExpressions.notScalar("IndexKey: \(key.text)")

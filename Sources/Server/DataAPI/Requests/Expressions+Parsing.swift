@@ -16,7 +16,9 @@ struct ParsedExpressions {
 
   /// - Parameter midway: checks of the operation that come between the older form and the expressions.
   /// - Throws: what DynamoDB refuses without knowing the table, unused substitutions included.
-  init(_ request: __shared ItemRequest, midway: () throws(APIError) -> Void = {}) throws(APIError) {
+  init(
+    _ request: __shared ItemRequest, cache: SyntaxCache? = nil, midway: () throws(APIError) -> Void = {}
+  ) throws(APIError) {
     // Scan looks at them in the other order than Query.
     let isScan = request.legacy?.filter?.parameterName == "ScanFilter"
     if isScan { try read(attributesToGet: request.attributesToGet) }
@@ -24,7 +26,7 @@ struct ParsedExpressions {
     if !isScan { try read(attributesToGet: request.attributesToGet) }
     if let fault = request.startKeyFault, request.hasUnreadableValue { throw fault.inStartKey }
     try midway()
-    if request.hasExpression { try parse(request) }
+    if request.hasExpression { try parse(request, cache) }
     if let fault = request.startKeyFault { throw fault }
     if let conditions = request.legacy?.keyConditions { keyConditions = try Self.keyConditions(conditions) }
   }
@@ -65,37 +67,43 @@ struct ParsedExpressions {
     return try APIError.wrap { () throws(ExpressionError) in try KeyConditions(legacy: legacy.conditions) }
   }
 
-  private mutating func parse(_ request: ItemRequest) throws(APIError) {
+  private mutating func parse(_ request: ItemRequest, _ cache: SyntaxCache?) throws(APIError) {
     for (placeholder, name) in request.attributeNames ?? [] { try Self.checkName(name, for: placeholder) }
     var context = try APIError.wrap { () throws(ExpressionError) in
       try ExpressionContext(names: request.attributeNames, values: request.attributeValues)
     }
     if let fault = request.substitutionFault { throw fault }
     do throws(ExpressionError) {
-      try parse(request, &context)
+      try parse(request, &context, cache)
     } catch {
       throw APIError(error)
     }
     try request.checkSubstitutedSize()
   }
 
-  private mutating func parse(_ request: ItemRequest, _ context: inout ExpressionContext) throws(ExpressionError) {
+  private mutating func parse(
+    _ request: ItemRequest, _ context: inout ExpressionContext, _ cache: SyntaxCache?
+  ) throws(ExpressionError) {
     // UpdateItem looks at its condition first, and a transaction at its update.
     if let text = request.updateExpression, request.members != .updateItem {
-      update = try UpdateExpression.parse(text, context: &context)
+      update = try UpdateExpression.parse(text, context: &context, cache: cache)
     }
     if let text = request.conditionExpression {
-      condition = try Condition.parse(text, role: .condition, context: &context)
+      condition = try Condition.parse(text, role: .condition, context: &context, cache: cache)
     }
     if let text = request.updateExpression, request.members == .updateItem {
-      update = try UpdateExpression.parse(text, context: &context)
+      update = try UpdateExpression.parse(text, context: &context, cache: cache)
     }
     if let text = request.filterExpression {
-      filter = try Condition.parse(text, role: request.filterRole, context: &context)
+      filter = try Condition.parse(text, role: request.filterRole, context: &context, cache: cache)
     }
     var key: KeyConditionExpression?
-    if let text = request.keyConditionExpression { key = try KeyConditionExpression.parse(text, context: &context) }
-    if let text = request.projectionExpression { projection = try Projection.parse(text, context: &context) }
+    if let text = request.keyConditionExpression {
+      key = try KeyConditionExpression.parse(text, context: &context, cache: cache)
+    }
+    if let text = request.projectionExpression {
+      projection = try Projection.parse(text, context: &context, cache: cache)
+    }
     try context.checkAllUsed()
     harmlessFault = context.harmlessFault
     keyConditions = try key?.conditions()

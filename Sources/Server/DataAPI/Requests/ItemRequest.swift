@@ -105,6 +105,7 @@ struct ItemRequest {
 
   private mutating func readValues(_ reader: inout JSONReader) throws(ItemError) -> AttributeMap? {
     var values: [AttributeMap.Element] = []
+    values.reserveCapacity(4)
     try reader.beginMap(of: "com.amazonaws.dynamodb.v20120810.AttributeValue")
     while let name = try reader.nextKey() {
       let placeholder = name.bytes

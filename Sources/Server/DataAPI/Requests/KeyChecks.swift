@@ -88,13 +88,15 @@ enum KeyChecks {
   /// An item that has an index's key attribute must have it with the index's type, not empty and not too long.
   static func checkIndexKeys(of item: EncodedItem, _ table: TableHandle) throws(APIError) {
     if !table.vectorIndexes.isEmpty { try table.checkVectors(item.attribute) }
-    guard !table.indexKeys.isEmpty else { return }
-    for index in table.indexesByName {
-      for key in index.key.attributes where table.indexKeys.contains(key) {
-        guard let value = item.attribute(key.name) else { continue }
-        try checkIndexKey(value, key, index)
-      }
+    for (key, index) in table.indexKeyUses {
+      guard item.keyValue(key.name)?.fits(key.type, bytesMax: bytesMax(of: key, in: index)) == false else { continue }
+      // Only the message needs the decoded value.
+      if let value = item.attribute(key.name) { try checkIndexKey(value, key, index) }
     }
+  }
+
+  private static func bytesMax(of key: KeyAttribute, in index: IndexDefinition) -> Int {
+    index.key.partition.contains(key) ? partitionBytesMax : sortBytesMax
   }
 
   static func checkIndexKey(
@@ -105,7 +107,7 @@ enum KeyChecks {
         "Type mismatch for Index Key \(key.text) Expected: \(key.type.name) Actual: \(value.typeName) "
           + "IndexName: \(index.name)")
     }
-    let bytesMax = index.key.partition.contains(key) ? partitionBytesMax : sortBytesMax
+    let bytesMax = bytesMax(of: key, in: index)
     guard value.sizeBytes <= bytesMax else {
       throw .invalid(
         "Size limit exceeded for Index Key \(key.text) Actual Size: \(value.sizeBytes) bytes "
@@ -145,6 +147,14 @@ extension EncodedItem {
   func attribute(_ name: [UInt8]) -> AttributeValue? {
     do throws(MalformedBytes) {
       return try value(named: name)
+    } catch {
+      fatalError("An encoded item cannot be read: \(error.what).")
+    }
+  }
+
+  fileprivate func keyValue(_ name: [UInt8]) -> EncodedKeyValue? {
+    do throws(MalformedBytes) {
+      return try keyValue(named: name)
     } catch {
       fatalError("An encoded item cannot be read: \(error.what).")
     }

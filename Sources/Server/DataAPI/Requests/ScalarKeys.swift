@@ -4,7 +4,7 @@ internal import Expressions
 extension ParsedExpressions {
   /// A read has no paths that lead into a key: keys hold no lists or maps. Only a filter may try an index's key.
   func checkScalarKeys(_ table: TableHandle) throws(APIError) {
-    for key in table.key.attributes where leadsInto(key.name) { throw Self.notScalar("Key: \(key.text)") }
+    for key in table.ownKeys where leadsInto(key.name) { throw Self.notScalar("Key: \(key.text)") }
     for key in table.indexKeys where projection?.leadsInto(key.name) == true {
       throw Self.notScalar("IndexKey: \(key.text)")
     }
