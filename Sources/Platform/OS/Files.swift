@@ -31,13 +31,17 @@ package enum Files {
 
   /// Replaces the file at once: a reader sees the old one or the new one whole, and of several writers the last one wins.
   package static func replace(_ path: String, with text: String) throws(CommandError) {
+    try replace(path, with: Array(text.utf8))
+  }
+
+  package static func replace(_ path: String, with bytes: [UInt8]) throws(CommandError) {
     // Each writer has a file of its own: none can take away another one's.
     let temporary = "\(path).\(getpid())-\(UInt32.random(in: .min ... .max))\(unfinishedMark)"
     let descriptor = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
     guard descriptor >= 0 else { throw .system("cannot write \(path)", errno) }
     defer { close(descriptor) }
     do throws(CommandError) {
-      try write(Array(text.utf8), to: descriptor, path)
+      try write(bytes, to: descriptor, path)
       guard fsync(descriptor) == 0 else { throw .system("cannot write \(path)", errno) }
       guard rename(temporary, path) == 0 else { throw .system("cannot write \(path)", errno) }
     } catch {

@@ -1,6 +1,5 @@
 import Bytes
 import Catalog
-import Glibc
 import Items
 internal import OS
 
@@ -36,11 +35,6 @@ struct StartingState: Sendable {
       writer.blob(CatalogCommand.createTable(entry.definition, createdAtMs: 0, uniqueID: noID).encode())
       writer.array(entry.items) { $0.blob($1.bytes) }
     }
-    let temporary = path + Files.unfinishedMark
-    let descriptor = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
-    guard descriptor >= 0 else { throw CommandError.system("cannot write \(path)", errno) }
-    defer { close(descriptor) }
-    try Files.write(writer.bytes, to: descriptor, path)
-    guard rename(temporary, path) == 0 else { throw CommandError.system("cannot write \(path)", errno) }
+    try Files.replace(path, with: writer.bytes)
   }
 }
