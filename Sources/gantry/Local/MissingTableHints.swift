@@ -9,21 +9,15 @@ enum MissingTableHints {
 
   /// Goes on until the process ends. Lines of an earlier start are left out.
   static func follow(in folder: DataFolder) {
-    let path = folder.logPath(of: "c1")
-    let earlier = Set(lines(path))
+    guard let log = try? LogFollower(folder.logPath(of: "c1"), mustExist: false) else { return }
+    log.skipToEnd()
     Task.detached {
-      var shown = earlier
-      var size = 0
-      while (try? await TaskTimer.sleep(for: .milliseconds(200))) != nil {
-        guard exchange(&size, with: Files.size(path)) != size else { continue }
-        for line in lines(path) where shown.insert(line).inserted {
-          Terminal.note("warning: \(mark)\(line.split(separator: mark, maxSplits: 1).last ?? "")")
-        }
-      }
+      while (try? await TaskTimer.sleep(for: .milliseconds(200))) != nil { try? log.readLines(show) }
     }
   }
 
-  private static func lines(_ path: String) -> [String] {
-    ChildLog.lastLines(path, count: .max).filter { $0.contains(mark) }
+  private static func show(_ line: ArraySlice<UInt8>) {
+    let text = String(decoding: line, as: UTF8.self)
+    if let found = text.firstRange(of: mark) { Terminal.note("warning: \(text[found.lowerBound...])") }
   }
 }
