@@ -54,10 +54,14 @@ public struct Catalog: Equatable, Sendable {
 
   /// Those with a change under way, with replicas or with options. The others need no step of the metadata group's leader.
   public var unsettledTables: [Table] {
-    tables { table in
-      table.status != .active || table.settingsVersion == 0 || table.isSharing || !table.replicas.isEmpty
-        || !table.definition.details.options.isEmpty || table.indexes.contains { $0.status != .active }
-    }
+    tables.indices.filter(isUnsettled).map { tables[$0] }
+  }
+
+  /// Reads each field in place. With a loop inside, ``tables(where:)`` would copy every table.
+  private func isUnsettled(at position: Int) -> Bool {
+    tables[position].status != .active || tables[position].settingsVersion == 0 || tables[position].isSharing
+      || !tables[position].replicas.isEmpty || !tables[position].definition.details.options.isEmpty
+      || tables[position].indexes.contains { $0.status != .active }
   }
 
   /// The index of the first table whose name is not below `name`.
