@@ -200,6 +200,34 @@ import Testing
     #expect(try table.settle("all") == [])
   }
 
+  @Test func aShardThatFillsAnIndexDoesNotWaitForARound() throws {
+    let cluster = try cluster()
+    let table = try IndexedTable(cluster, indexes: [])
+    for number in 0..<20 { table.put("i\(number)", "g\(number % 3)") }
+    func useUpRounds(of node: TestNode, at time: Instant) throws {
+      let timeMs = time.nanoseconds / 1_000_000
+      for _ in 0..<200 { node.running.indexes.pace.beganRound(now: time, timeMs: timeMs) }
+      try #require(node.running.indexes.pace.isPaused(now: time, timeMs: timeMs))
+    }
+    func isWalked() -> Bool {
+      let shards = cluster.nodes[0].running.replicas.compactMap(\.shard)
+      return shards.allSatisfy { $0.indexRows.carriedTables == [table.id] && $0.indexRows.tablesToFill.isEmpty }
+        && shards.contains { $0.feedEnd(of: table.id) > 0 }
+    }
+    for node in cluster.nodes { try useUpRounds(of: node, at: node.now) }
+    let addition = CatalogCommand.alter(try #require(table.table)) { $0 = IndexedTable.definition(["all"]) }
+    cluster.leader(of: .metadata)?.submit(.catalogCommand(addition.encode()), shard: .metadata)
+    // No round comes: each period's round is gone before the period begins.
+    for _ in 0..<200 where !isWalked() {
+      for node in cluster.nodes {
+        try useUpRounds(of: node, at: node.now + .milliseconds(10))
+        node.tick(after: .milliseconds(10))
+      }
+      cluster.settle()
+    }
+    #expect(isWalked())
+  }
+
   @Test func changesMayBeHeldBack() throws {
     let cluster = try cluster { $0.indexDelay = .milliseconds(400) }
     let table = try IndexedTable(cluster)
