@@ -538,6 +538,13 @@ let package = Package(
         "Archive", "Catalog", "Coordinator", "Environment", "Expressions", "Items", "Messages", "Node", "Raft",
         "Replicas", "Shards", "SimulatedDisk", "Simulation", "Store",
       ]),
+    .target(name: "CAllocations", path: "Tests/CAllocations"),
+    tests(
+      "CountTests",
+      uses: [
+        "CAllocations", "Catalog", "Coordinator", "DataAPI", "Environment", "HTTPServer", "Items", "Messages", "Node",
+        "Runtime", "SimulatedDisk", "Simulation", "Telemetry", nioCore, nioEmbedded,
+      ]),
     tests(
       "ClusterTests",
       uses: [
