@@ -9,7 +9,7 @@ import Testing
 
 @testable import Node
 
-/// The plain puts of one turn share a log entry.
+/// The puts of one turn share a log entry.
 @Suite struct SharedEntryTests {
   private let cluster = TestCluster { $0.overlayBytesMax = 1 << 20 }
   private static let numbers: ClosedRange<UInt64> = 1...4
@@ -53,7 +53,7 @@ import Testing
     #expect(try countTogether(in: table, on: #require(cluster.leader(of: ShardID(1)))) == 0)
   }
 
-  @Test func aStreamThatBeginsJustBeforeShowsEachPut() throws {
+  @Test(arguments: [true, false]) func aStreamShowsEachPut(beginsInTheSameTurn: Bool) throws {
     try cluster.start()
     let table = try cluster.makeTable()
     let leader = try #require(cluster.leader(of: ShardID(1)))
@@ -61,7 +61,8 @@ import Testing
     settings.version += 1
     settings.stream = StreamSettings(view: .newImage, startedAtMs: 10)
     let change = Request(id: 9_000, shard: ShardID(1), operation: .configureTable(settings.encode()))
-    #expect(try countTogether(in: table, on: leader, after: [change]) == 1)
+    if !beginsInTheSameTurn { #expect(cluster.ask(change.operation) == .done) }
+    #expect(try countTogether(in: table, on: leader, after: beginsInTheSameTurn ? [change] : []) == 1)
     let read = StreamRead(table: table, startedAtMs: 10, start: .horizon, recordsMax: 10)
     guard case .stream(let page) = cluster.ask(.stream(read)) else { throw TestFailure("The stream was not read.") }
     #expect(page.records.map { Answer.item($0.new).counter } == [1, 2, 3, 4])

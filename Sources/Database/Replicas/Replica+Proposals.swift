@@ -4,7 +4,7 @@ public import Shards
 
 /// How a leader puts entries in its log.
 extension Replica {
-  /// - Parameter mayShare: the payload is a plain put in its envelope, and does not return the new item.
+  /// - Parameter mayShare: the payload is a put in its envelope, and does not return the new item.
   func propose(_ payload: [UInt8], to: ReplyTo, answer: Answer?, mayShare: Bool = false) -> LogIndex? {
     guard let position = mayShare ? append(put: payload) : append(payload) else { return nil }
     waiting.append(.init(index: position.index, to: to, answer: answer, isProposal: true))
@@ -50,7 +50,7 @@ extension Replica {
   /// Larger shared entries would save no more.
   private static let sharedBytesMax = 16 << 10
 
-  /// The plain puts of one turn share an entry. Each entry costs work in the log, the journal and the followers.
+  /// The puts of one turn share an entry. Each entry costs work in the log, the journal and the followers.
   private func append(put payload: [UInt8]) -> LogPosition? {
     if let sharedEntry, raft.extend(sharedEntry, by: payload, bytesMax: min(Self.sharedBytesMax, changeBytesMax)) {
       return sharedEntry

@@ -84,7 +84,7 @@ extension Replica {
       let payload: [UInt8] = stamped ?? command.encode()
       guard payload.count <= changeBytesMax else { return refuseAsTooLarge(stamp, to: to) }
       let made = Answer.written(answer)
-      let mayShare = stamp != nil && image != nil && answer.new == nil && shard.isPlain(write.key.table)
+      let mayShare = if case .put = command { stamp != nil && answer.new == nil } else { false }
       guard let index = propose(payload, to: to, answer: made, mayShare: mayShare) else { return notLeader }
       if let stamp { remembered.propose(stamp, at: index, made) }
       shard.proposed(write.key, image, time: command.time, at: index, origin: stamp?.origin)

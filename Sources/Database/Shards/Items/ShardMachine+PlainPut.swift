@@ -1,12 +1,9 @@
 import Items
-public import Messages
+import Messages
 public import Raft
 import Store
 
 extension ShardMachine {
-  /// Whether a write of the table touches only the item's row.
-  public func isPlain(_ table: TableID) -> Bool { tables[table]?.isPlain == true }
-
   /// Applies the put that begins at `start`, and returns its end; nil for any other command. The item of a plain table is
   /// copied from the entry straight into the store.
   ///
@@ -20,7 +17,7 @@ extension ShardMachine {
     payload.withUnsafeBytes { bytes in
       let key = UnsafeRawBufferPointer(rebasing: bytes[parts.key])
       let item = UnsafeRawBufferPointer(rebasing: bytes[parts.item])
-      if isPlain(RowKey.table(of: key)) {
+      if tables[RowKey.table(of: key)]?.isPlain == true {
         store.put(copying: key, item)
         if proposed.count > 0 || !watches.isEmpty { applied(RowKey(bytes: [UInt8](key)), at: moment) }
       } else {
