@@ -62,18 +62,27 @@ public struct IndexLayout: Equatable, Sendable {
       key.bytes.replaceSubrange(..<4, with: idBytes)
       return key
     }
-    // The hash covers the id and the components. So the id stands right before them until the hash is known.
+    var bytes = beginKey()
+    for value in values { KeyCodec.appendPartition(value, to: &bytes) }
+    setHeader(of: &bytes, hash: id < FixedOrder.firstTable ? nil : FixedOrder.hash(values))
+    return RowKey(bytes: bytes)
+  }
+
+  /// The hash covers the id and the partition components. So the id stands right before them until the hash is known.
+  private func beginKey() -> [UInt8] {
     var writer = ByteWriter(capacity: Self.usualKeyBytes)
     writer.u64(0)
     writer.table(id)
-    for value in values { KeyCodec.appendPartition(value, to: &writer.bytes) }
-    writer.bytes.withUnsafeMutableBytes { bytes in
-      let hashed = UnsafeRawBufferPointer(rebasing: bytes[8...])
-      let hash = id < FixedOrder.firstTable ? Hash64.hash(hashed) : FixedOrder.hash(values)
+    return writer.bytes
+  }
+
+  /// - Parameter hash: nil: that of the key so far.
+  private func setHeader(of key: inout [UInt8], hash: UInt64?) {
+    key.withUnsafeMutableBytes { bytes in
+      let hash = hash ?? Hash64.hash(UnsafeRawBufferPointer(rebasing: bytes[8...]))
       bytes.storeBytes(of: id.rawValue.bigEndian, as: UInt32.self)
       bytes.storeBytes(of: hash.bigEndian, toByteOffset: 4, as: UInt64.self)
     }
-    return RowKey(bytes: writer.bytes)
   }
 
   /// Room for most whole keys, so that the other components need no second allocation.
@@ -85,50 +94,62 @@ public struct IndexLayout: Equatable, Sendable {
   /// type, or is no value that a key may have.
   public func row(of item: EncodedItem, base row: RowKey) throws(MalformedBytes) -> RowKey? {
     if vector != nil { return try vectorRow(of: item) == nil ? nil : vectorKey(base: row) }
-    guard let partition = try values(partition, of: item, bytesMax: Self.partitionBytesMax),
-      let sort = try values(sort, of: item, bytesMax: Self.sortBytesMax)
+    var bytes = beginKey()
+    guard try visit(partition, of: item, bytesMax: Self.partitionBytesMax, { KeyCodec.appendPartition($0, to: &bytes) })
     else { return nil }
-    return self.row(partition, sort, base: row)
+    if isLocal {
+      setHeader(of: &bytes, hash: row.hash)
+    } else {
+      setHeader(of: &bytes, hash: id < FixedOrder.firstTable ? nil : FixedOrder.hash(try values(partition, of: item)))
+    }
+    guard try visit(sort, of: item, bytesMax: Self.sortBytesMax, { KeyCodec.appendPartition($0, to: &bytes) })
+    else { return nil }
+    bytes += rest(ofBase: row)
+    return RowKey(bytes: bytes)
   }
 
   /// The values of the index's key attributes, partition first; nil if the item has no row.
   public func values(of item: EncodedItem) throws(MalformedBytes) -> [AttributeValue]? {
     if vector != nil { return try vectorRow(of: item) == nil ? nil : [] }
-    guard let partition = try values(partition, of: item, bytesMax: Self.partitionBytesMax),
-      let sort = try values(sort, of: item, bytesMax: Self.sortBytesMax)
+    guard try visit(partition, of: item, bytesMax: Self.partitionBytesMax, { _ in }),
+      try visit(sort, of: item, bytesMax: Self.sortBytesMax, { _ in })
     else { return nil }
-    return partition + sort
+    return try values(partition + sort, of: item)
   }
 
   /// The key of the row with these values for the item at `base`.
   public func row(_ partition: [AttributeValue], _ sort: [AttributeValue], base: RowKey) -> RowKey {
     var key = prefix(partition)
     for value in sort { KeyCodec.appendPartition(value, to: &key.bytes) }
-    key.bytes.append(contentsOf: base.bytes[(isLocal ? partitionEnd(ofBase: base) : RowKey.headerBytes)...])
+    key.bytes += rest(ofBase: base)
     return key
   }
 
-  private func values(
-    _ keys: [KeyAttribute], of item: EncodedItem, bytesMax: Int
-  ) throws(MalformedBytes) -> [AttributeValue]? {
-    var values: [AttributeValue] = []
-    var bytes = 0
+  /// Hands the item's values of these attributes to `take`. False unless they make a key.
+  private func visit(
+    _ keys: [KeyAttribute], of item: EncodedItem, bytesMax: Int, _ take: (EncodedKeyValue) -> Void
+  ) throws(MalformedBytes) -> Bool {
+    var room = bytesMax
     for key in keys {
-      guard let value = try item.value(named: key.name), KeyType(of: value) == key.type, value.isFitForKey else {
-        return nil
-      }
-      bytes += value.sizeBytes
-      values.append(value)
+      guard let value = try item.keyValue(named: key.name), value.fits(key.type, bytesMax: room) else { return false }
+      room -= value.sizeBytes
+      take(value)
     }
-    return bytes <= bytesMax ? values : nil
+    return true
   }
 
-  private func partitionEnd(ofBase row: RowKey) -> Int {
+  private func values(_ keys: [KeyAttribute], of item: EncodedItem) throws(MalformedBytes) -> [AttributeValue] {
+    try keys.map { (key) throws(MalformedBytes) in try item.value(named: key.name) }.compactMap { $0 }
+  }
+
+  /// The part of the base's key that ends a row's key.
+  private func rest(ofBase row: RowKey) -> ArraySlice<UInt8> {
+    guard isLocal else { return row.bytes[RowKey.headerBytes...] }
     var reader = ByteReader(row.bytes, in: RowKey.headerBytes..<row.bytes.count)
     guard (try? KeyCodec.readPartition(base.partition.type, from: &reader)) != nil else {
       fatalError("A row key cannot be read.")
     }
-    return reader.position
+    return row.bytes[reader.position...]
   }
 
   /// What the row of an item holds.

@@ -20,10 +20,13 @@ extension ServedTable {
   /// Why an item may not be put: it has the key attribute of an index with a value that no key may have. The edge says
   /// so first, and with the index's name; what it let through does not know yet of an index that is new.
   func keyFault(of item: EncodedItem) throws(MalformedBytes) -> String? {
-    for plan in globals + locals {
+    for plan in plans {
       if let fault = plan.layout.vectorFault({ try? item.value(named: $0) }) { return fault }
       for key in plan.keys where plan.layout.vector == nil {
-        guard let value = try item.value(named: key.name) else { continue }
+        // Only a value that may be wrong is decoded. Sort keys have the lower limit.
+        guard try item.keyValue(named: key.name)?.fits(key.type, bytesMax: IndexLayout.sortBytesMax) == false,
+          let value = try item.value(named: key.name)
+        else { continue }
         if let fault = putFault(of: value, key, plan) { return fault }
       }
     }
@@ -49,7 +52,7 @@ extension ServedTable {
   /// may be as they were, from before there was such an index. The texts are DynamoDB's, but for the index's name,
   /// which a shard does not know.
   func keyFault(from old: AttributeMap, to new: AttributeMap) -> String? {
-    for plan in globals + locals {
+    for plan in plans {
       if let fault = plan.layout.vectorFault({ new[$0] == old[$0] ? nil : new[$0] }) { return fault }
       for key in plan.keys where plan.layout.vector == nil {
         guard let value = new[key.name], value != old[key.name] else { continue }

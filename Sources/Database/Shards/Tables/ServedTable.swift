@@ -7,6 +7,8 @@ final class ServedTable {
   let settings: TableSettings
   let locals: [IndexPlan]
   let globals: [IndexPlan]
+  /// Both, the global ones first.
+  let plans: [IndexPlan]
   /// The table has no indexes, stream, replicas or archive, so a write touches only the item's row.
   private(set) var isPlain: Bool = false
   /// Whether changes of its items go into its feed.
@@ -31,9 +33,10 @@ final class ServedTable {
     self.feed = feed
     residency = ResidencyPlan(settings)
     strongRole = StrongRole(settings.replication)
-    let plans = settings.indexes.map { IndexPlan($0, of: settings) }
-    locals = plans.filter { $0.layout.isLocal }
-    globals = plans.filter { !$0.layout.isLocal }
+    let all = settings.indexes.map { IndexPlan($0, of: settings) }
+    locals = all.filter { $0.layout.isLocal }
+    globals = all.filter { !$0.layout.isLocal }
+    plans = globals + locals
     followReaders()
   }
 
@@ -71,9 +74,7 @@ final class ServedTable {
     strongRole != nil || settings.hiddenStream != nil || locals.contains { $0.layout.vector != nil }
   }
 
-  func plan(of index: TableID) -> IndexPlan? {
-    locals.first { $0.id == index } ?? globals.first { $0.id == index }
-  }
+  func plan(of index: TableID) -> IndexPlan? { plans.first { $0.id == index } }
 
   /// If a stream and the archive are the only readers, empties the images that neither needs. An empty image still shows
   /// that the item existed.
