@@ -83,7 +83,9 @@ final class StorageService: NodeService {
     node.replica(task.group)?.keepActive()
     node.compaction.stepped(task, error: error, now: now)
     switch keeper.finished(task, store: store, error: error, now: now) {
-    case .done: break
+    case .done:
+      // Test suites drop more tables in a second than there are ticks.
+      if case .removeRows = task.step, error == nil, !task.job.hasMore { tick(now: now) }
     case .damaged(let reason): node.losses.lose(task.group, reason, now: now)
     case .failed(let reason): node.fail(reason)
     }
