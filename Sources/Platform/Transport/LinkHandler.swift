@@ -123,9 +123,8 @@ final class LinkHandler: ChannelInboundHandler {
 
   func arm(_ span: Span, _ action: @escaping (LinkHandler) -> Void) {
     timer?.cancel()
-    timer = loop.assumeIsolated().scheduleTask(in: span.amount) { [weak self] in
-      if let self { action(self) }
-    }
+    if case .down = phase { return }
+    timer = loop.assumeIsolated().scheduleTask(in: span.amount) { action(self) }
   }
 
   func armLiveness() { arm(liveness.step) { $0.stepLiveness() } }

@@ -73,8 +73,8 @@ package final class NodeHost {
   private var turnEndIsScheduled = false
   private var leftoverTurnIsScheduled = false
   private var leftoverTurnAt: Instant = Instant(nanoseconds: 0)
-  /// For entries that a leader holds back.
-  private lazy var turnTimer: TurnTimer = TurnTimer(loop: loop, clock: clock) { [weak self] in self?.scheduleTurnEnd() }
+  /// For entries that a leader holds back. A weak reference would slow down every count of references to the host.
+  private lazy var turnTimer = TurnTimer(loop: loop, clock: clock) { [unowned self] in scheduleTurnEnd() }
   private let unawaited: UnawaitedJob = UnawaitedJob()
   private var ticker: RepeatedTask?
   private var ticks: UInt64 = 0
@@ -147,6 +147,7 @@ package final class NodeHost {
   package func shutdown() -> WorkerThreads? {
     ticker?.cancel()
     ticker = nil
+    turnTimer.set(to: nil)
     makeRegionalDialer = nil
     for dialer in dialers + regionalDialers.values { dialer.stop() }
     defer { workers = nil }
