@@ -16,7 +16,7 @@ public enum ShardCommand: Sendable {
   case delete(RowKey)
   /// A put, or a delete, of an item with replicas in other regions, at that hybrid time (``ItemVersion``).
   case version(RowKey, EncodedItem?, time: UInt64)
-  indirect case entry(any ShardEntry)
+  case entry(any ShardEntry)
 
   /// The commands of features.
   private static let entries: [any ShardEntry.Type] =

@@ -84,7 +84,7 @@ struct TransactItem {
     let table: String = try TableName.resolve(name)
     let expressions: ParsedExpressions
     do throws(APIError) {
-      expressions = try ParsedExpressions(request)
+      expressions = try ParsedExpressions(request, cache: exchange.service.syntaxCache)
       try expressions.checkHarmless(exchange.service)
       try request.checkValues()
       if let update = expressions.update { try UpdateItem.checkSize(update, exchange.service) }
