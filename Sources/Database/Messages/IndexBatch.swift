@@ -11,13 +11,47 @@ public struct IndexBatch: Equatable, Sendable {
   public struct Change: Equatable, Sendable {
     /// Of the change in the source's feed; ascending.
     public var sequence: UInt64
-    public var put: Row?
-    public var delete: RowKey?
+    /// Slices, so that a decoded batch shares the bytes of its frame or entry. An empty key stands for none.
+    public private(set) var putKey: ArraySlice<UInt8> = []
+    public private(set) var putItem: ArraySlice<UInt8> = []
+    public private(set) var deleteKey: ArraySlice<UInt8> = []
 
     public init(sequence: UInt64, put: Row? = nil, delete: RowKey? = nil) {
       self.sequence = sequence
       self.put = put
       self.delete = delete
+    }
+
+    public var put: Row? {
+      get { putKey.isEmpty ? nil : Row(key: RowKey(bytes: Array(putKey)), item: EncodedItem(trusted: Array(putItem))) }
+      set {
+        putKey = newValue?.key.bytes[...] ?? []
+        putItem = newValue?.item.bytes[...] ?? []
+      }
+    }
+
+    public var delete: RowKey? {
+      get { deleteKey.isEmpty ? nil : RowKey(bytes: Array(deleteKey)) }
+      set { deleteKey = newValue?.bytes[...] ?? [] }
+    }
+
+    fileprivate func encodeRows(into writer: inout ByteWriter) {
+      writer.bool(!putKey.isEmpty)
+      if !putKey.isEmpty {
+        writer.slice(putKey)
+        writer.slice(putItem)
+      }
+      writer.bool(!deleteKey.isEmpty)
+      if !deleteKey.isEmpty { writer.slice(deleteKey) }
+    }
+
+    fileprivate init(sequence: UInt64, rowsFrom reader: inout ByteReader) throws(MalformedBytes) {
+      self.sequence = sequence
+      if try reader.bool() {
+        putKey = try reader.slice(bytesMin: RowKey.headerBytes)
+        putItem = try reader.slice(bytesMin: 0)
+      }
+      if try reader.bool() { deleteKey = try reader.slice(bytesMin: RowKey.headerBytes) }
     }
   }
 
@@ -60,11 +94,7 @@ public struct IndexBatch: Equatable, Sendable {
     writer.array(changes) { writer, change in
       writer.varint(change.sequence - before)
       before = change.sequence
-      writer.optional(change.put) {
-        $0.rowKey($1.key)
-        $0.item($1.item)
-      }
-      writer.optional(change.delete) { $0.rowKey($1) }
+      change.encodeRows(into: &writer)
     }
   }
 
@@ -77,14 +107,23 @@ public struct IndexBatch: Equatable, Sendable {
       let (sequence, overflows) = before.addingReportingOverflow(try input.varint())
       guard !overflows else { throw MalformedBytes("an index batch's sequence is too high") }
       before = sequence
-      let put = try input.optional { (input) throws(MalformedBytes) in
-        let key = try input.rowKey()
-        return Row(key: key, item: try input.item())
-      }
-      return Change(
-        sequence: sequence, put: put,
-        delete: try input.optional { (input) throws(MalformedBytes) in try input.rowKey() })
+      return try Change(sequence: sequence, rowsFrom: &input)
     }
+  }
+}
+
+extension ByteWriter {
+  fileprivate mutating func slice(_ blob: ArraySlice<UInt8>) {
+    count(blob.count)
+    blob.withUnsafeBytes { raw($0) }
+  }
+}
+
+extension ByteReader {
+  fileprivate mutating func slice(bytesMin: Int) throws(MalformedBytes) -> ArraySlice<UInt8> {
+    let start = try skip(count())
+    guard position - start >= bytesMin else { throw MalformedBytes("a row key is too short") }
+    return bytes[start..<position]
   }
 }
 

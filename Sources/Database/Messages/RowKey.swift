@@ -54,9 +54,11 @@ public struct RowKey: Hashable, Comparable, Sendable {
   }
 
   /// The place in the hash space that picks the shard.
-  public var hash: UInt64 {
-    precondition(bytes.count >= Self.headerBytes, "A row key has a hash.")
-    return UInt64(bigEndian: bytes.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: 4, as: UInt64.self) })
+  public var hash: UInt64 { bytes.withUnsafeBytes(Self.hash(of:)) }
+
+  public static func hash(of key: UnsafeRawBufferPointer) -> UInt64 {
+    precondition(key.count >= Self.headerBytes, "A row key has a hash.")
+    return UInt64(bigEndian: key.loadUnaligned(fromByteOffset: 4, as: UInt64.self))
   }
 
   /// The key of the same item in another table.

@@ -166,6 +166,13 @@ public final class ShardStore {
     set(key, nil)
   }
 
+  /// The same for a key that lies in a larger buffer.
+  public func delete(copying key: UnsafeRawBufferPointer) {
+    isEntryOpen = true
+    current.put(key, nil)
+    if !copies.isEmpty { tellCopies([UInt8](key), nil) }
+  }
+
   private func set(_ key: [UInt8], _ value: [UInt8]?) {
     current.set(key, value)
     if !copies.isEmpty { tellCopies(key, value) }

@@ -63,7 +63,7 @@ struct IndexLane: ChangeLane {
   }
 
   mutating func add(_ change: IndexBatch.Change, putBy: ShardID?, follows: Precondition? = nil, now: Instant) {
-    let size = 96 + (change.put?.item.bytes.count ?? 0)
+    let size = 96 + change.putItem.count
     queue.add(Waiting(change: change, bytes: size, putBy: putBy, follows: follows, readAt: now))
   }
 
@@ -107,6 +107,7 @@ struct IndexLane: ChangeLane {
         if earlier.lane.isOfDeleteLane { Probes.hit(.indexPutWaitsForADelete) }
         break
       }
+      if changes.isEmpty { changes.reserveCapacity(min(count, Self.changesMax)) }
       changes.append(next.change)
       size += next.bytes
     }

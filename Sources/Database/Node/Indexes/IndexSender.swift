@@ -45,10 +45,9 @@ struct IndexSender: TableSender {
     if !feed.follow(map) { self = IndexSender(table: table, state) }
   }
 
-  /// Reads what is new in the feed, as far as there is room.
+  /// Reads what is new in the feed, as far as there is room. It must follow the routes' map first.
   mutating func read(_ shard: ShardMachine, _ routes: IndexRoutes, now: Instant) throws {
     guard let state = shard.feed(of: table) else { return }
-    follow(routes.map, state)
     feed.removeLanes { state.index($0.index) == nil }
     defer {
       hasLeftRecords = feed.position < shard.feedEnd(of: table)

@@ -49,8 +49,8 @@ public final class IndexRows: ShardFeature {
   static let row: StateRow.Kind? = .arrived
 
   private static func row(_ source: Source) -> RowKey {
-    var writer = ByteWriter(capacity: RowKey.headerBytes + 4)
-    writer.raw(StateRow.key(.arrived, source.index).bytes)
+    var writer = ByteWriter()
+    writer.bytes = StateRow.key(.arrived, source.index).bytes
     writer.shard(source.shard)
     return RowKey(bytes: writer.bytes)
   }
@@ -79,6 +79,7 @@ public final class IndexRows: ShardFeature {
   ) throws -> [(index: TableID, put: IndexBatch.Row?, delete: RowKey?)] {
     guard let table = shard.tables[id], record.region == nil else { return [] }
     var changes: [(index: TableID, put: IndexBatch.Row?, delete: RowKey?)] = []
+    changes.reserveCapacity(table.globals.count)
     for plan in table.globals {
       guard record.index == nil || record.index == plan.id else { continue }
       guard let index = table.feed.index(plan.id), record.sequence > index.since else { continue }
@@ -119,20 +120,27 @@ public final class IndexRows: ShardFeature {
     if let first = batch.changes.first, first.sequence <= known { Probes.hit(.indexBatchRepeatsChanges) }
     // Ignore a batch after a gap, and a repeated one.
     guard batch.predecessor <= known, batch.last > known else { return .indexed(through: known) }
+    let store = shard.store
     for change in batch.changes where change.sequence > known {
-      write(RowChange(put: change.put, delete: change.delete))
+      if !change.putKey.isEmpty {
+        change.putKey.withUnsafeBytes { key in change.putItem.withUnsafeBytes { store.put(copying: key, $0) } }
+      }
+      if !change.deleteKey.isEmpty { change.deleteKey.withUnsafeBytes { store.delete(copying: $0) } }
     }
     arrived[source] = batch.last
     var writer = ByteWriter(capacity: 10)
     writer.varint(batch.last)
-    shard.store.put(Self.row(source).bytes, writer.bytes)
+    store.put(Self.row(source).bytes, writer.bytes)
     return .indexed(through: batch.last)
   }
 }
 
 extension IndexBatch.Change {
   fileprivate func lies(in range: ClosedRange<UInt64>, of index: TableID) -> Bool {
-    [put?.key, delete].allSatisfy { $0 == nil || ($0!.table == index && range.contains($0!.hash)) }
+    func isInside(_ key: UnsafeRawBufferPointer) -> Bool {
+      key.isEmpty || RowKey.table(of: key) == index && range.contains(RowKey.hash(of: key))
+    }
+    return putKey.withUnsafeBytes(isInside) && deleteKey.withUnsafeBytes(isInside)
   }
 }
 
@@ -142,7 +150,7 @@ extension IndexBatch: ShardEntry {
   public static var changesItems: Bool { true }
   public static var isForeseen: Bool { true }
 
-  public var sizeHint: Int { changes.reduce(64) { $0 + 96 + ($1.put?.item.bytes.count ?? 0) } }
+  public var sizeHint: Int { changes.reduce(64) { $0 + 96 + $1.putItem.count } }
 
   public func apply(to shard: ShardMachine, at moment: EntryMoment) -> ShardMachine.Effect? {
     .answer(shard.indexRows.apply(self))

@@ -58,7 +58,7 @@ struct OverlayTree {
     dropUnusedBytes()
   }
 
-  mutating func put(_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) {
+  mutating func put(_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer?) {
     set(OverlayKey(key), value)
     dropUnusedBytes()
   }
