@@ -9,11 +9,11 @@ from contextlib import ExitStack
 from pathlib import Path
 from typing import Protocol
 
-from . import results
+from . import allocations, results
 from .gantry import Gantry
 from .options import parse
 from .postgresql import PostgreSQL
-from .processes import Failure
+from .processes import Failure, progress
 from .results import Figures, Turn
 from .workload import ORDERS
 
@@ -22,10 +22,6 @@ STOP_SIGNALS = [signal.SIGINT, signal.SIGTERM, signal.SIGHUP]
 
 class System(Protocol):
     def puts(self, seconds: int) -> Figures: ...
-
-
-def progress(text: str) -> None:
-    print(text, file=sys.stderr, flush=True)
 
 
 def start(name: str, stack: ExitStack, folder: Path, options: argparse.Namespace) -> System:
@@ -49,14 +45,11 @@ def take_turn(case: str, system: System, options: argparse.Namespace) -> Figures
     return system.steady(options.seconds) if case == "steady" else system.mix(options.seconds, options.rate_max)
 
 
-def measure(stack: ExitStack, options: argparse.Namespace) -> list[Turn]:
-    folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="seed-table-", dir="/var/tmp")))
-    # PostgreSQL may run as another user.
-    folder.chmod(0o711)
-    names = options.systems + (["earlier"] if options.earlier else [])
-    systems = {name: start(name, stack, folder / name, options) for name in names}
+def compare(stack: ExitStack, folder: Path, names: list[str], options: argparse.Namespace) -> list[Turn]:
+    cases = [case for case in options.cases if case != "allocations"]
+    systems = {name: start(name, stack, folder / name, options) for name in names if cases}
     turns = []
-    for case in options.cases:
+    for case in cases:
         for place in range(options.rounds):
             # The order alternates, so that a drift of the machine favours no system.
             for name in reversed(names) if place % 2 else names:
@@ -65,6 +58,27 @@ def measure(stack: ExitStack, options: argparse.Namespace) -> list[Turn]:
                     figures = take_turn(case, systems[name], options)
                     progress(f"  {figures.per_second:,.0f} a second, {figures.cpu_us or 0:,.0f} µs each")
                     turns.append(Turn(case, name, figures))
+    return turns
+
+
+def count_allocations(name: str, stack: ExitStack, folder: Path, options: argparse.Namespace) -> Turn:
+    progress(f"allocations: {name}")
+    folder.mkdir(mode=0o700)
+    binary = options.earlier if name == "earlier" else options.gantry
+    return Turn("allocations", name, allocations.count(stack, folder, options.items // ORDERS, binary, options.gantry))
+
+
+def measure(stack: ExitStack, options: argparse.Namespace) -> list[Turn]:
+    folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="seed-table-", dir="/var/tmp")))
+    # PostgreSQL may run as another user.
+    folder.chmod(0o711)
+    names = options.systems + (["earlier"] if options.earlier else [])
+    servers = stack.enter_context(ExitStack())
+    turns = compare(servers, folder, names, options)
+    for name in names:
+        if "allocations" in options.cases and name in ("gantry", "earlier"):
+            servers.close()
+            turns.append(count_allocations(name, servers, folder / f"{name}-counted", options))
     return turns
 
 
@@ -85,7 +99,7 @@ def main() -> None:
         return
     print(f"{options.items:,} items; medians and ranges of {options.rounds} × {options.seconds} s.")
     print("Processor times and counts are for one operation. Index lag is probed through the API.")
-    for case in options.cases:
+    for case in dict.fromkeys(turn.case for turn in turns):
         print("\n" + results.table(case, turns))
 
 

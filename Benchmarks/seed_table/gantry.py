@@ -6,14 +6,15 @@ import random
 import time
 import urllib.request
 from collections import defaultdict
+from collections.abc import Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass
 from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from . import index_lag, workload
-from .processes import Failure, context_switches, cpu_seconds, run, wait_until
+from . import index_lag, rate_search, workload
+from .processes import Failure, context_switches, cpu_seconds, progress, run, wait_until
 from .results import Figures
 
 TOPOLOGY = """regions:
@@ -22,7 +23,11 @@ TOPOLOGY = """regions:
 """
 STEADY_RATE = 800
 MISSED_ASSERTION = 99
-DRAIN_PROBES = 50
+TRIAL_SECONDS = 5
+# More connections would only lengthen a trial that misses anyway.
+TRIAL_CLIENTS_MAX = 256
+# A load that ends later than planned by this much has written after the markers.
+LATE_SECONDS = 0.1
 # A node flushes 5 s after its last write.
 FLUSH_SECONDS = 6.5
 # The share of one core below which the servers count as idle.
@@ -36,7 +41,9 @@ class Load:
 
 
 class Gantry:
-    def __init__(self, stack: ExitStack, folder: Path, patients: int, binary: str, generator: str) -> None:
+    def __init__(
+        self, stack: ExitStack, folder: Path, patients: int, binary: str, generator: str, variables: Sequence[str] = ()
+    ) -> None:
         self.folder = folder
         self.patients = patients
         self.generator = generator
@@ -45,13 +52,14 @@ class Gantry:
         topology.write_text(TOPOLOGY)
         # An interrupted start may leave a cluster behind, or none.
         stack.callback(lambda: data.exists() and run([binary, "cluster", "down", "--data", data], statuses=(0, 1)))
-        run([binary, "cluster", "up", "--topology", topology, "--port", 0, "--detach", "--data", data])
+        up = [binary, "cluster", "up", "--topology", topology, "--port", 0, "--detach", "--data", data]
+        run(["env", *variables, *up])
         region = json.loads((data / "cluster.json").read_text())["regions"][0]
         self.endpoint: str = region["endpoint"]
         self.admins: list[str] = [node["admin"].removeprefix("http://") for node in region["nodes"]]
         self.pids: list[int] = [process["pid"] for process in region["nodes"] + region["coordinators"]]
         self.load(workload.PUTS, "--prepare-only")
-        self.drain()
+        index_lag.drain(self.endpoint)
         self.settle()
 
     def puts(self, seconds: int) -> Figures:
@@ -62,33 +70,46 @@ class Gantry:
 
     def mix(self, seconds: int, rate_max: int) -> Figures:
         """Searches the rate. Counts and lag come from a run each at that rate, so that the probes are not counted."""
-        limits = [f"--assert={pattern.name}.p99<{pattern.p99_limit_ms}ms" for pattern in workload.MIX]
-        pace = ["--find-rate", "--rate", min(500, rate_max), "--rate-max", rate_max, f"--duration={min(seconds, 5)}s"]
-        search = self.load(workload.MIX, "--no-prepare", *pace, *limits, "--assert=errors==0").report["rateSearch"]
-        self.drain()
+        found = rate_search.search(lambda rate: self.misses(rate, min(seconds, TRIAL_SECONDS)), rate_max)
         self.settle()
-        rate = search["ratePerSecond"]
-        if rate is None:
-            return Figures(per_second=0, limit="no rate held")
+        rate = found.rate
+        if not rate:
+            return Figures(per_second=0, limit=found.limit)
         figures = self.count(workload.MIX, seconds, "--rate", rate)
         figures.per_second = rate
-        figures.limit = search["limit"] + (f" ({search['pattern']})" if search["pattern"] else "")
+        figures.limit = found.limit
         with index_lag.probing(self.endpoint) as lags:
             self.measure(workload.MIX, seconds, "--rate", rate)
         figures.index_lag_p50_ms = lags[len(lags) // 2]
         figures.index_lag_p99_ms = lags[math.ceil(len(lags) * 0.99) - 1]
-        self.drain()
+        index_lag.drain(self.endpoint)
         self.settle()
         return figures
+
+    def misses(self, rate: int, seconds: int) -> list[str]:
+        """The limits that the mix misses at this rate."""
+        limits = [f"--assert={pattern.name}.p99<{pattern.p99_limit_ms}ms" for pattern in workload.MIX]
+        pace = ["--rate", rate, "--clients-max", TRIAL_CLIENTS_MAX, "--warm-up=1s", f"--duration={seconds}s"]
+        report = self.load(workload.MIX, "--no-prepare", *pace, *limits, "--assert=errors==0").report
+        index_lag.drain(self.endpoint)
+        missed = [assertion["text"] for assertion in report["assertions"] if not assertion["isHeld"]]
+        progress(f"  {rate:,} a second: {'missed ' + ' '.join(missed) if missed else 'held'}")
+        return missed
 
     def count(self, patterns: list[workload.Pattern], seconds: int, *pace: object) -> Figures:
         before = self.metrics()
         switches = context_switches(self.pids)
         cpu = cpu_seconds(self.pids)
-        load = self.measure(patterns, seconds, *pace)
+        # The start is fixed, so that the markers follow the last operation and do not wait for the driver's exit.
+        start = math.ceil(time.time() + 0.5)
+        with index_lag.draining(self.endpoint, start + seconds) as draining:
+            load = self.measure(patterns, seconds, "--start-at", start, *pace)
         elapsed = load.report["elapsedMs"] / 1000
         ended = datetime.fromisoformat(load.report["startedAt"].replace("Z", "+00:00")).timestamp() + elapsed
-        drain = max(0.0, self.drain() - ended)
+        drained = draining.result()
+        if ended > start + seconds + LATE_SECONDS:
+            drained = index_lag.drain(self.endpoint)
+        drain = max(0.0, drained - ended)
         self.settle()
         operations = load.report["total"]["count"]
         figures = Figures.of(operations, elapsed + drain, cpu_seconds(self.pids) - cpu, load.cpu_seconds)
@@ -110,7 +131,8 @@ class Gantry:
     def measure(self, patterns: list[workload.Pattern], seconds: int, *pace: object) -> Load:
         load = self.load(patterns, "--no-prepare", f"--duration={seconds}s", "--assert=errors==0", *pace)
         total = load.report["total"]
-        if total["errors"] or total["unsent"] or total["empty"] or not total["count"]:
+        # The last operations of an open loop may be due just before its end.
+        if total["errors"] or total["unsent"] > total["count"] / 100 or total["empty"] or not total["count"]:
             raise Failure(
                 f"of {total['count']} operations at Gantry, {total['errors']} failed, {total['unsent']} were never "
                 f"sent and {total['empty']} found nothing: {load.report['errors']}"
@@ -125,12 +147,6 @@ class Gantry:
         command = [self.generator, "load", *target, "--clients", workload.CLIENTS, "--no-explain", "--json", "-"]
         finished = run([*command, *options], statuses=(0, MISSED_ASSERTION))
         return Load(json.loads(finished.output), finished.cpu_seconds)
-
-    def drain(self) -> float:
-        """Waits until the indexes have all changes, and returns that time."""
-        # The metric of the backlog is up to a second old. These items queue behind the backlog of every shard.
-        index_lag.probe(self.endpoint, [str(number) for number in range(DRAIN_PROBES)])
-        return time.time()
 
     def settle(self) -> None:
         """Waits for the flush, and for the merges that follow it."""

@@ -17,6 +17,7 @@ from .workload import BATCH_SIZE, MODALITIES, STATUSES
 
 PROBE_PAUSE_SECONDS = 0.05
 POLL_SECONDS = 0.005
+DRAIN_MARKERS = 2 * BATCH_SIZE
 
 
 def call(connection: http.client.HTTPConnection, operation: str, request: object) -> Any:
@@ -64,6 +65,29 @@ def probe(endpoint: str, names: list[str]) -> float:
             for key, count in Counter(item[prefix + "PK"] for item in items).items():
                 wait_for(index, prefix, key, count)
         return (time.monotonic() - written) * 1000
+
+
+def drain(endpoint: str) -> float:
+    """Waits until the indexes have all changes, and returns that time."""
+    # The metric of the backlog is up to a second old. These items queue behind the backlog of every shard.
+    probe(endpoint, [str(number) for number in range(DRAIN_MARKERS)])
+    return time.time()
+
+
+@contextmanager
+def draining(endpoint: str, at: float) -> Iterator[Future[float]]:
+    """Calls `drain` at a time since 1970, or when the block ends before that."""
+    done = threading.Event()
+
+    def wait_and_drain() -> float:
+        done.wait(at - time.time())
+        return drain(endpoint)
+
+    with ThreadPoolExecutor(1) as pool:
+        try:
+            yield pool.submit(wait_and_drain)
+        finally:
+            done.set()
 
 
 @contextmanager

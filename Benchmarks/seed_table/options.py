@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 from .workload import BATCH_SIZE, ORDERS
 
-CASES = ["puts", "steady", "mix"]
+CASES = ["puts", "steady", "mix", "allocations"]
 SYSTEMS = ["gantry", "postgresql", "mongodb"]
 
 
@@ -42,7 +42,7 @@ def parse() -> argparse.Namespace:
     add("--gantry", type=program, required=True, help=argparse.SUPPRESS)
     add("--mongodb", default="mongod", help=argparse.SUPPRESS)
     add("--earlier", type=program, metavar="BINARY", help="also measure this release of Gantry, in turns")
-    add("--cases", type=some_of(CASES), default=CASES, metavar="LIST", help="some of puts,steady,mix (default: all)")
+    add("--cases", type=some_of(CASES), default=CASES, metavar="LIST", help=f"default: {','.join(CASES)}")
     add(
         "--systems",
         type=some_of(SYSTEMS),

@@ -8,7 +8,7 @@ from dataclasses import asdict, dataclass
 class Figures:
     """Times and counts are for one operation. None: the system or the case has no such figure."""
 
-    per_second: float
+    per_second: float | None = None
     cpu_us: float | None = None
     driver_cpu_us: float | None = None
     drain_ms: float | None = None
@@ -20,7 +20,11 @@ class Figures:
     conflict_percent: float | None = None
     index_lag_p50_ms: float | None = None
     index_lag_p99_ms: float | None = None
-    # What has bounded the search for the highest rate, as `gantry load` names it.
+    get_allocations: float | None = None
+    put_allocations: float | None = None
+    update_allocations: float | None = None
+    transaction_allocations: float | None = None
+    # What has bounded the search for the highest rate.
     limit: str | None = None
 
     @staticmethod
@@ -48,6 +52,10 @@ LABELS = {
     "conflict_percent": "conflicts, %",
     "index_lag_p50_ms": "index lag p50, ms",
     "index_lag_p99_ms": "index lag p99, ms",
+    "get_allocations": "strong get",
+    "put_allocations": "put",
+    "update_allocations": "conditional update",
+    "transaction_allocations": "transaction of three puts",
 }
 
 
@@ -74,9 +82,9 @@ def table(case: str, turns: list[Turn]) -> str:
         rows.append([label, *(cell([value for value in column if value is not None]) for column in columns)])
     rows.append(["search bounded by", *(", ".join(f.limit for f in rounds if f.limit) for rounds in systems.values())])
     first, *others = systems
-    if case != "steady":
+    if case in ("puts", "mix"):
         pairs = [zip(systems[first], systems[other], strict=True) for other in others]
-        ratios = [[a.per_second / b.per_second for a, b in rounds if b.per_second] for rounds in pairs]
+        ratios = [[(a.per_second or 0) / b.per_second for a, b in rounds if b.per_second] for rounds in pairs]
         rows.append([f"rate of {first} over this one's", "", *map(cell, ratios)])
     return "\n".join("| " + " | ".join(row) + " |" for row in rows if any(row[1:]))
 

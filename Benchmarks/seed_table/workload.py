@@ -24,13 +24,13 @@ class Pattern:
     percent: int
     p99_limit_ms: int
     request: str
-    may_conflict: bool = False
+    conflict_percent_max: int = 0
 
     def text(self) -> str:
         lines = [f"name: {self.name}", f"weight: {self.percent}", self.request]
-        if self.may_conflict:
+        if self.conflict_percent_max:
             # A refusal is quick, so many of them would flatter the result. Further ones are errors.
-            lines += ["expect: [conflict]", "conflictPercentMax: 1"]
+            lines += ["expect: [conflict]", f"conflictPercentMax: {self.conflict_percent_max}"]
         return "  - " + "\n    ".join(lines) + "\n"
 
 
@@ -57,10 +57,10 @@ PUTS = [Pattern("put", 100, 10, PUT)]
 MIX = [
     Pattern("get", 60, 10, GET),
     Pattern("query", 8, 50, QUERY),
-    Pattern("put", 15, 10, PUT, may_conflict=True),
-    Pattern("update", 12, 10, UPDATE, may_conflict=True),
-    Pattern("transaction", 4, 100, TRANSACTION, may_conflict=True),
-    Pattern("batch", 1, 100, BATCH, may_conflict=True),
+    Pattern("put", 15, 10, PUT, conflict_percent_max=1),
+    Pattern("update", 12, 10, UPDATE, conflict_percent_max=1),
+    Pattern("transaction", 4, 100, TRANSACTION, conflict_percent_max=1),
+    Pattern("batch", 1, 100, BATCH, conflict_percent_max=1),
 ]
 
 
