@@ -1,9 +1,15 @@
-"""Data that an earlier release wrote opens whole. `Cluster/test --only upgrades` builds the releases."""
+"""An upgrade loses no data and fails no request. `Cluster/test --only upgrades` builds the releases."""
 
+import dataclasses
+import importlib
+import json
 import os
+import shutil
+import signal
+import subprocess
 
 import pytest
-from clusters import BINARY
+from clusters import BINARY, ROOT, gantry
 from patient_model.sequence import Sequence
 from patient_model.site import Site
 from releases import Release, key
@@ -17,6 +23,11 @@ VALUES = {
     "bytes": {"B": b"\0\xff"},
     "nested": {"M": {"list": {"L": [{"NULL": True}, {"BOOL": False}, {"SS": ["a"]}]}}},
 }
+# The benchmark's cluster, with a second coordinator that serves while the first restarts.
+TOPOLOGY = """regions:
+  - {name: us-east-1, shards: 6, replication: 3, nodes: [{name: n1}, {name: n2}, {name: n3}],
+     coordinators: [{name: c1}, {name: c2}]}
+"""
 
 pytestmark = pytest.mark.skipif(EARLIER is None, reason="GANTRY_EARLIER_RELEASE names no binary")
 
@@ -57,6 +68,102 @@ def test_items_indexes_and_streams_of_an_earlier_release_open(tmp_path, ending):
         eventually(lambda: today.run("status")["healthy"])
     finally:
         today.run("down", "--wipe")
+
+
+def benchmark_mix(monkeypatch):
+    monkeypatch.syspath_prepend(ROOT / "Benchmarks")
+    workload = importlib.import_module("seed_table.workload")
+    # In so small a table, transactions that wait for a new leader meet more writes than the benchmark allows.
+    mix = [dataclasses.replace(each, conflict_percent_max=20 * each.conflict_percent_max) for each in workload.MIX]
+    return workload.text(mix, patients=workload.BATCH_SIZE)
+
+
+def replay(release, table):
+    """The items that the stream leads to. Each record must begin with the item that the one before it left."""
+    arn = release.client.describe_table(TableName=table)["Table"]["LatestStreamArn"]
+    items = {}
+    for shard in release.streams.describe_stream(StreamArn=arn)["StreamDescription"]["Shards"]:
+        iterator = release.streams.get_shard_iterator(
+            StreamArn=arn, ShardId=shard["ShardId"], ShardIteratorType="TRIM_HORIZON"
+        )["ShardIterator"]
+        while (page := release.streams.get_records(ShardIterator=iterator))["Records"]:
+            for record in page["Records"]:
+                change = record["dynamodb"]
+                name = change["Keys"]["PK"]["S"], change["Keys"]["SK"]["S"]
+                assert change.get("OldImage") == items.get(name)
+                items[name] = change["NewImage"]
+            iterator = page["NextShardIterator"]
+    return items
+
+
+def is_upgraded(release):
+    processes = release.run("status")["processes"]
+    return {each["name"]: os.path.samefile(f"/proc/{each['pid']}/exe", BINARY) for each in processes}
+
+
+def await_progress(load, progress):
+    """Waits until the load has run for a whole second more. Each second, it prints a line for each kind."""
+
+    def seconds():
+        return progress.read_text().count(" get\n")
+
+    before = seconds()
+    eventually(lambda: load.poll() is not None or seconds() >= before + 2)
+    assert load.poll() is None, progress.read_text()
+
+
+def test_a_mix_with_transactions_goes_on_while_each_process_is_upgraded(tmp_path, monkeypatch):
+    installed, topology, mix, progress, saved = (
+        tmp_path / name for name in ("gantry", "topology.yaml", "mix.yaml", "progress.log", "report.json")
+    )
+    shutil.copy(EARLIER, installed)
+    topology.write_text(TOPOLOGY)
+    mix.write_text(benchmark_mix(monkeypatch))
+    order = ["c1", "c2", "n1", "n2", "n3"]
+    cluster = Release(installed, tmp_path)
+    try:
+        cluster.up(topology)
+        endpoints = ",".join(f"http://{each['address']}" for each in cluster.regions[0]["coordinators"])
+        words = ["load", "--endpoint", endpoints, "--workload", mix]
+        gantry(*words, "--prepare-only")
+        # The supervisor starts whatever lies at its own path.
+        installed.unlink()
+        installed.symlink_to(BINARY)
+        assert is_upgraded(cluster) == dict.fromkeys(order, False)
+
+        pace = ["--no-prepare", "--seed", "2", "--rate", "200", "--duration", "15m", "--json", saved]
+        with progress.open("w") as log, subprocess.Popen([BINARY, *words, *pace], stderr=log) as load:
+            try:
+                await_progress(load, progress)
+                for name in order:
+                    cluster.run("stop", name)
+                    cluster.run("start", name)
+                    eventually(lambda: cluster.run("status")["healthy"])
+                    await_progress(load, progress)
+            finally:
+                load.send_signal(signal.SIGINT)
+        assert is_upgraded(cluster) == dict.fromkeys(order, True)
+
+        report = json.loads(saved.read_text())
+        assert report["interrupted"]
+        assert report["errors"] == []
+        assert report["total"]["errors"] == report["total"]["empty"] == 0
+        # The signal may come just when an operation is due.
+        assert report["total"]["unsent"] < report["total"]["count"] / 100
+        assert len(report["operations"]) == 6
+        assert all(kind["count"] > kind["refused"] for kind in report["operations"])
+
+        items = cluster.scan("tracking", ConsistentRead=True)
+        assert len(items) == 2500
+        for index in ("by-status", "by-modality"):
+            eventually(lambda: cluster.scan("tracking", IndexName=index) == items)
+            # An entry that a move left behind has the same key in the table, so only a count shows it.
+            pages = cluster.client.get_paginator("scan").paginate(TableName="tracking", IndexName=index, Select="COUNT")
+            eventually(lambda: sum(pages.search("Count")), len(items))
+        eventually(lambda: replay(cluster, "tracking") == items)
+        assert cluster.run("status", "--checksums")["checksums"] == "equal"
+    finally:
+        cluster.run("down", "--wipe")
 
 
 def test_radiology_opens_whole_and_its_merges_become_right(tmp_path):
