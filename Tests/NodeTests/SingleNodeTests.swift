@@ -169,6 +169,24 @@ import Testing
     #expect(isGone)
   }
 
+  @Test func manyDroppedTablesGoWithinOneTick() throws {
+    var configuration = TestNode.configuration()
+    configuration.idleFlushDelay = .seconds(3)
+    let node = TestNode(configuration)
+    try node.start()
+    let names = (0..<5).map { "old\($0)" }
+    let tables = try names.map { try node.makeTable($0) }
+    for table in tables { #expect(node.ask(.write(.put(table, "k")))?.isWritten == true) }
+    for name in names { #expect(try node.command(.deleteTable(name: name)) != .tableNotFound) }
+    var left = tables.count
+    for _ in 0..<2_000 where left == tables.count {
+      node.tick()
+      while node.runJob() {}
+      left = try tables.reduce(0) { try $0 + rows(node, $1) }
+    }
+    #expect(left == 0)
+  }
+
   /// The removal is not in the log, so a process that dies after the drop was flushed must find the rows again.
   @Test func rowsOfADroppedTableGoAfterARestart() throws {
     let node = TestNode()
