@@ -17,10 +17,10 @@ import Testing
 
   @Test func aShortBurstNeverWaits() { #expect(rounds(changeEveryMs: 1, duringMs: 100).count == 100) }
 
-  @Test func rareChangesNeverWait() { #expect(rounds(changeEveryMs: 50, duringMs: 60_000).count == 1_200) }
+  @Test func rareChangesNeverWait() { #expect(rounds(changeEveryMs: 75, duringMs: 60_000).count == 800) }
 
   @Test(arguments: [0, 7, 33]) func busyNodesHaveTheirRoundsTogether(startMs: UInt64) {
-    let late = rounds(changeEveryMs: 1, duringMs: 3_000, fromMs: startMs).filter { (1_000..<2_000).contains($0) }
-    #expect(late == Array(stride(from: 1_000, to: 2_000, by: 40)))
+    let late = rounds(changeEveryMs: 1, duringMs: 3_000, fromMs: startMs).filter { (1_200..<2_400).contains($0) }
+    #expect(late == Array(stride(from: 1_200, to: 2_400, by: 60)))
   }
 }

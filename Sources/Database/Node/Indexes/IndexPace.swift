@@ -9,8 +9,8 @@ struct IndexPace {
   private var busyUntil = Instant.zero
   private var lastPeriod: UInt64 = 0
 
-  private static let periodMs: UInt64 = 40
-  private static let burst = Span.seconds(4)
+  private static let periodMs: UInt64 = 60
+  private static let burst = Span.seconds(6)
   /// A node that has become quiet is paced for no longer.
   private static let debtMax = Span.milliseconds(200)
 
