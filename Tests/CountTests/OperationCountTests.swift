@@ -14,13 +14,13 @@ import Testing
     case update = "UpdateItem"
     case transaction = "TransactWriteItems"
 
-    /// For one operation. Frames are those that nodes receive. Lower a limit after a gain.
+    /// For one operation. Frames are those that nodes receive. The limits are about 5 % above the counts.
     var limits: (entries: Double, frames: Double, syncs: Double, allocations: Double) {
       switch self {
-      case .get: (entries: 0, frames: 0, syncs: 0, allocations: 0)
-      case .put: (entries: 0, frames: 0, syncs: 0, allocations: 0)
-      case .update: (entries: 0, frames: 0, syncs: 0, allocations: 0)
-      case .transaction: (entries: 0, frames: 0, syncs: 0, allocations: 0)
+      case .get: (entries: 0, frames: 1.7, syncs: 0, allocations: 51)
+      case .put: (entries: 4.1, frames: 10.2, syncs: 2, allocations: 290)
+      case .update: (entries: 2.8, frames: 7.7, syncs: 1.4, allocations: 270)
+      case .transaction: (entries: 12.9, frames: 18.8, syncs: 3.2, allocations: 820)
       }
     }
 
