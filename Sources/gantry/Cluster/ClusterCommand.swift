@@ -114,7 +114,7 @@ struct LogsCommand: ParsableCommand {
       """)
 
   @Argument(help: "A process of the topology, or supervisor.") var name: String
-  @Flag(name: .customShort("f"), help: "Follow the log until Ctrl-C.") var follow = false
+  @Flag(name: .shortAndLong, help: "Follow the log until Ctrl-C.") var follow = false
   @OptionGroup var options: RunningClusterOptions
 
   func run() throws {
