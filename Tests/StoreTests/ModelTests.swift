@@ -170,6 +170,18 @@ import Testing
     try world.check()
   }
 
+  @Test func manyRemovalsBringACheckpoint() throws {
+    let world = try StoreWorld(SimulatedDisk(), seed: 4)
+    for _ in 0..<2 {
+      for number in 0..<StoreWriter.removalsPerCheckpoint {
+        #expect(!world.store.needsCheckpoint)
+        world.run(world.store.deleteRange(from: [UInt8(number)], to: [UInt8(number + 1)]))
+      }
+      #expect(world.store.needsCheckpoint)
+      world.run(world.store.checkpoint())
+    }
+  }
+
   @Test func rowsThatGoBeforeAFlushNeverReachTheFile() throws {
     let world = try StoreWorld(SimulatedDisk(), seed: 4)
     for number in 1...100 {

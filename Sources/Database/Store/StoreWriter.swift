@@ -45,6 +45,9 @@ final class StoreWriter {
   /// What is to be merged before the next flush.
   var mergeWeightOwed: Int = 0
   var hasMergedSinceCheckpoint: Bool = false
+  /// Each removal adds pages to the log, and no flush may follow that brings a checkpoint.
+  private(set) var removalsSinceCheckpoint = 0
+  static let removalsPerCheckpoint = 64
 
   let configuration: StoreConfiguration
   var database: StoreDatabase
@@ -198,6 +201,7 @@ final class StoreWriter {
     guard code == SQLITE_OK || code == SQLITE_BUSY else { throw connection.error(code, "checkpoint") }
     Probes.hit(.storeIsCheckpointed)
     hasMergedSinceCheckpoint = false
+    removalsSinceCheckpoint = 0
     try sorted.removeUnlisted()
     return (position.applied, code == SQLITE_OK && moved == frames)
   }
@@ -209,6 +213,7 @@ final class StoreWriter {
   func deleteRange(from: [UInt8], to: [UInt8], limit: Int) throws(StoreError) -> Bool {
     var deleted = 0
     try commit { () throws(StoreError) in deleted = try database.deleteRange(from: from, to: to, limit: limit) }
+    removalsSinceCheckpoint += 1
     // Without checkpoints, the log would grow as large as the database.
     if rewriting.isEmptied, deleted == limit { hasMergedSinceCheckpoint = true }
     guard deleted < limit else { return false }

@@ -54,7 +54,9 @@ extension StoreWriter {
     SortedState(
       files: sorted.files, isMergeDue: isMergeDue,
       isMoveCheap: sorted.weight * sorted.limits.idleDatabaseFactorMax >= databaseBytes,
-      isCheckpointDue: hasMergedSinceCheckpoint || !rewriting.replaced.isEmpty, isSparse: isSparse,
+      isCheckpointDue: hasMergedSinceCheckpoint || !rewriting.replaced.isEmpty
+        || removalsSinceCheckpoint >= Self.removalsPerCheckpoint,
+      isSparse: isSparse,
       databaseBytes: databaseBytes, edition: database.files.edition)
   }
 
