@@ -98,6 +98,35 @@ def test_only_strict_validation_refuses_harmless_values(client, table, is_strict
         assert text in said if is_strict else said is None
 
 
+def test_an_item_that_is_too_long_for_an_index_is_refused(client):
+    def schema(partition, sort):
+        return [{"AttributeName": name, "KeyType": "HASH" if name in partition else "RANGE"} for name in partition + sort]
+
+    indexes = {"inverted": schema("s", "k"), "several": schema("gh", "ab")}
+    client.create_table(
+        TableName="long-keys",
+        BillingMode="PAY_PER_REQUEST",
+        KeySchema=schema("k", "s"),
+        AttributeDefinitions=[{"AttributeName": name, "AttributeType": "S"} for name in "ksghab"],
+        GlobalSecondaryIndexes=[
+            {"IndexName": name, "KeySchema": keys, "Projection": {"ProjectionType": "KEYS_ONLY"}}
+            for name, keys in indexes.items()
+        ],
+    )
+    client.get_waiter("table_exists").wait(TableName="long-keys", WaiterConfig={"Delay": 1})
+    for key, values, text in [
+        ("k" * 1025, {"z": "z"}, "Aggregated size of all range keys"),
+        ("k", {"g": "g", "h": "h", "a": "a" * 600, "b": "b" * 425}, "Aggregated size of all range keys"),
+        ("k", {"g": "g" * 1025, "h": "h" * 1024, "a": "a", "b": "b"}, "Size of hashkey"),
+    ]:
+        puts = [{"PutRequest": {"Item": one}} for one in [item("fits", s="s"), item(key, s="s", **values)]]
+        assert text in refused(client.batch_write_item, RequestItems={"long-keys": puts})
+        updates = {name: {"Value": {"S": value}} for name, value in values.items()}
+        assert text in refused(client.update_item, TableName="long-keys", Key=item(key, s="s"), AttributeUpdates=updates)
+    assert stored(client, "long-keys") == []
+    client.put_item(TableName="long-keys", Item=item("k" * 1024, s="s", g="g" * 1024, h="h" * 1024, a="a" * 600, b="b" * 424))
+
+
 def test_errors_about_sizes_name_what_is_too_large(client, table):
     text = INVALID + "Size limit exceeded for Index Key g Actual Size: 3000 bytes Max Size: 2048 bytes IndexName: byGroup"
     assert refused(client.put_item, TableName=table, Item=item("a", g="x" * 3000)) == text

@@ -125,6 +125,22 @@ public struct IndexLayout: Equatable, Sendable {
     return key
   }
 
+  /// DynamoDB's reason for refusing an item whose partition attributes, or sort attributes, are too long together.
+  ///
+  /// - Parameter bytes: the size of the item's values of these attributes.
+  public func sizeFault(bytes: ([KeyAttribute]) -> Int) -> String? {
+    guard vector == nil else { return nil }
+    if bytes(partition) > Self.partitionBytesMax {
+      return "Size of hashkey has exceeded the maximum size limit of2048 bytes"
+    }
+    return bytes(sort) > Self.sortBytesMax
+      ? "Aggregated size of all range keys has exceeded the size limit of 1024 bytes" : nil
+  }
+
+  public func sizeFault(of item: EncodedItem) -> String? {
+    sizeFault { keys in keys.reduce(0) { $0 + ((try? item.keyValue(named: $1.name))?.sizeBytes ?? 0) } }
+  }
+
   /// Hands the item's values of these attributes to `take`. False unless they make a key.
   private func visit(
     _ keys: [KeyAttribute], of item: EncodedItem, bytesMax: Int, _ take: (EncodedKeyValue) -> Void

@@ -3,6 +3,8 @@ import Catalog
 import Items
 
 extension ServedTable {
+  private static let invalid = "One or more parameter values were invalid: "
+
   /// With its entries in local indexes.
   func bytes(of item: EncodedItem) -> Int {
     let bytes = item.sizeBytes
@@ -23,21 +25,21 @@ extension ServedTable {
     for plan in plans {
       if let fault = plan.layout.vectorFault({ try? item.value(named: $0) }) { return fault }
       for key in plan.keys where plan.layout.vector == nil {
-        // Only a value that may be wrong is decoded. Sort keys have the lower limit.
-        guard try item.keyValue(named: key.name)?.fits(key.type, bytesMax: IndexLayout.sortBytesMax) == false,
+        // Only a wrong value is decoded.
+        guard try item.keyValue(named: key.name)?.fits(key.type, bytesMax: .max) == false,
           let value = try item.value(named: key.name)
         else { continue }
-        if let fault = putFault(of: value, key, plan) { return fault }
+        if let fault = putFault(of: value, key) { return fault }
       }
+      if let fault = plan.layout.sizeFault(of: item) { return Self.invalid + fault }
     }
     return nil
   }
 
-  private func putFault(of value: AttributeValue, _ key: KeyAttribute, _ plan: IndexPlan) -> String? {
+  private func putFault(of value: AttributeValue, _ key: KeyAttribute) -> String? {
     let name = String(decoding: key.name, as: UTF8.self)
     guard KeyType(of: value) == key.type else {
-      return "One or more parameter values were invalid: Type mismatch for Index Key \(name) Expected: "
-        + "\(key.type.name) Actual: \(value.typeName)"
+      return Self.invalid + "Type mismatch for Index Key \(name) Expected: \(key.type.name) Actual: \(value.typeName)"
     }
     guard value.isFitForKey else {
       return
@@ -45,7 +47,7 @@ extension ServedTable {
         + "The AttributeValue for a key attribute cannot contain an empty "
         + "\(key.type == .string ? "string" : "binary") value. IndexKey: \(name)"
     }
-    return sizeFault(of: value, key, plan)
+    return nil
   }
 
   /// Why an update may not lead to that item: it gives the key attribute of an index a value that no key may have. Others
@@ -56,13 +58,17 @@ extension ServedTable {
       if let fault = plan.layout.vectorFault({ new[$0] == old[$0] ? nil : new[$0] }) { return fault }
       for key in plan.keys where plan.layout.vector == nil {
         guard let value = new[key.name], value != old[key.name] else { continue }
-        if let fault = fault(of: value, key, plan) { return fault }
+        if let fault = fault(of: value, key) { return fault }
       }
+      let fault = plan.layout.sizeFault { keys in
+        keys.allSatisfy { new[$0.name] == old[$0.name] } ? 0 : keys.reduce(0) { $0 + (new[$1.name]?.sizeBytes ?? 0) }
+      }
+      if let fault { return Self.invalid + fault }
     }
     return nil
   }
 
-  private func fault(of value: AttributeValue, _ key: KeyAttribute, _ plan: IndexPlan) -> String? {
+  private func fault(of value: AttributeValue, _ key: KeyAttribute) -> String? {
     guard KeyType(of: value) == key.type else {
       return "The update expression attempted to update the secondary index key to unsupported type"
     }
@@ -70,18 +76,6 @@ extension ServedTable {
       return "The update expression attempted to update the secondary index key to a value that is not supported. "
         + "The AttributeValue for a key attribute cannot contain an empty "
         + "\(key.type == .string ? "string" : "binary") value."
-    }
-    return sizeFault(of: value, key, plan)
-  }
-
-  private func sizeFault(of value: AttributeValue, _ key: KeyAttribute, _ plan: IndexPlan) -> String? {
-    let isPartition = plan.layout.partition.contains(key)
-    let bytesMax = isPartition ? IndexLayout.partitionBytesMax : IndexLayout.sortBytesMax
-    guard value.sizeBytes <= bytesMax else {
-      return isPartition
-        ? "One or more parameter values were invalid: Size of hashkey has exceeded the maximum size limit of2048 bytes"
-        : "One or more parameter values were invalid: Aggregated size of all range keys has exceeded the size limit of "
-          + "1024 bytes"
     }
     return nil
   }

@@ -111,7 +111,7 @@ extension ShardMachine {
     if isNestedTooDeeply(changed, expression) {
       return .answer(.refused(.invalid(Self.nestingText)), after: current.after)
     }
-    if !table.isPlain, let fault = table.keyFault(from: base, to: changed) {
+    if !table.isPlain, let fault = table.keyFault(from: current.map ?? AttributeMap(), to: changed) {
       return .answer(.refused(.invalid(fault)), after: current.after)
     }
     if let residency = table.residency, residency.holdsCopies,

@@ -93,6 +93,9 @@ enum KeyChecks {
       // Only the message needs the decoded value.
       if let value = item.attribute(key.name) { try checkIndexKey(value, key, index) }
     }
+    for index in table.indexes where index.status != .deleting {
+      if let fault = index.layout.sizeFault(of: item) { throw .invalid(fault) }
+    }
   }
 
   private static func bytesMax(of key: KeyAttribute, in index: IndexDefinition) -> Int {
