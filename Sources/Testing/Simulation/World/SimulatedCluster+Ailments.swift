@@ -25,6 +25,10 @@ extension SimulatedCluster {
           "shard \(status.shard.rawValue) at \(Process.node(id))\(place): "
             + (status.reason ?? "no voter with a leader"))
       }
+      // The replaced member still counts, so the group would not survive another loss.
+      for status in node.status where status.isInJointConsensus {
+        words.append("shard \(status.shard.rawValue) at \(Process.node(id))\(place) still changes its members")
+      }
     }
     return words
   }
