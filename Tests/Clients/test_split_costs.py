@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 from clusters import BINARY, running_cluster
+from emulation import code, outcome
 from shared_archive import client as client_of
 from waiting import until
 
@@ -47,8 +48,13 @@ def put_batch(client, table, sizes, batch):
         for number in range(25 * batch, 25 * batch + 25)
     ]
     left = {table: [{"PutRequest": {"Item": item}} for item in items]}
+
+    def attempt():
+        return outcome(client.batch_write_item, RequestItems=left)
+
+    # A node with so small a budget refuses writes until it has flushed.
     while left:
-        left = client.batch_write_item(RequestItems=left)["UnprocessedItems"]
+        left = until(attempt, accepts=lambda answer: code(answer) != "ThrottlingException")["UnprocessedItems"]
 
 
 def fill(client, table, sizes, total):
