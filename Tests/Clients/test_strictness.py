@@ -117,7 +117,7 @@ def test_an_item_that_is_too_long_for_an_index_is_refused(client):
     for key, values, text in [
         ("k" * 1025, {"z": "z"}, "Aggregated size of all range keys"),
         ("k", {"g": "g", "h": "h", "a": "a" * 600, "b": "b" * 425}, "Aggregated size of all range keys"),
-        ("k", {"g": "g" * 1025, "h": "h" * 1024, "a": "a", "b": "b"}, "Size of hashkey"),
+        ("k", {"g": "g" * 1025, "h": "h" * 1024, "a": "a", "b": "b"}, "Aggregated size of all hash keys"),
     ]:
         puts = [{"PutRequest": {"Item": one}} for one in [item("fits", s="s"), item(key, s="s", **values)]]
         assert text in refused(client.batch_write_item, RequestItems={"long-keys": puts})

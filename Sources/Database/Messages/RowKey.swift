@@ -23,19 +23,27 @@ public struct RowKey: Hashable, Comparable, Sendable {
 
   /// The prefix that all items of one partition share.
   public init(table: TableID, partition: AttributeValue) {
-    var writer: ByteWriter = ByteWriter(capacity: 88)
-    // The table id first stands right before the component, because the hash covers both.
+    self.init(unhashedOf: table, capacity: 88)
+    KeyCodec.appendPartition(partition, to: &bytes)
+    setHeader(table: table, hash: table < FixedOrder.firstTable ? nil : FixedOrder.hash([partition]))
+  }
+
+  /// Begins a key. The caller appends the partition components, and then calls ``setHeader(table:hash:)``.
+  /// Until then the table id stands right before the components, because the hash covers both.
+  package init(unhashedOf table: TableID, capacity: Int) {
+    var writer = ByteWriter(capacity: capacity)
     writer.u64(0)
     writer.table(table)
-    KeyCodec.appendPartition(partition, to: &writer.bytes)
-    writer.bytes.withUnsafeMutableBytes { (key: UnsafeMutableRawBufferPointer) in
-      let hash: UInt64 =
-        table < FixedOrder.firstTable
-        ? Hash64.hash(UnsafeRawBufferPointer(rebasing: key[8...])) : FixedOrder.hash([partition])
+    bytes = writer.bytes
+  }
+
+  /// - Parameter hash: nil: that of the key so far.
+  package mutating func setHeader(table: TableID, hash: UInt64?) {
+    bytes.withUnsafeMutableBytes { key in
+      let hash = hash ?? Hash64.hash(UnsafeRawBufferPointer(rebasing: key[8...]))
       key.storeBytes(of: table.rawValue.bigEndian, as: UInt32.self)
       key.storeBytes(of: hash.bigEndian, toByteOffset: 4, as: UInt64.self)
     }
-    bytes = writer.bytes
   }
 
   /// The first possible key of a table at or after `hash`.

@@ -24,10 +24,6 @@ public struct IndexLayout: Equatable, Sendable {
   /// The attributes that a row has, ascending, each once; nil: all of its item's.
   public let projected: [[UInt8]]?
 
-  /// DynamoDB's limits of keys, in bytes.
-  public static let partitionBytesMax = 2_048
-  public static let sortBytesMax = 1_024
-
   public init(_ index: IndexSettings, of table: TableID, base: KeySchema) {
     id = index.id
     isLocal = index.kind != .global
@@ -62,27 +58,10 @@ public struct IndexLayout: Equatable, Sendable {
       key.bytes.replaceSubrange(..<4, with: idBytes)
       return key
     }
-    var bytes = beginKey()
-    for value in values { KeyCodec.appendPartition(value, to: &bytes) }
-    setHeader(of: &bytes, hash: id < FixedOrder.firstTable ? nil : FixedOrder.hash(values))
-    return RowKey(bytes: bytes)
-  }
-
-  /// The hash covers the id and the partition components. So the id stands right before them until the hash is known.
-  private func beginKey() -> [UInt8] {
-    var writer = ByteWriter(capacity: Self.usualKeyBytes)
-    writer.u64(0)
-    writer.table(id)
-    return writer.bytes
-  }
-
-  /// - Parameter hash: nil: that of the key so far.
-  private func setHeader(of key: inout [UInt8], hash: UInt64?) {
-    key.withUnsafeMutableBytes { bytes in
-      let hash = hash ?? Hash64.hash(UnsafeRawBufferPointer(rebasing: bytes[8...]))
-      bytes.storeBytes(of: id.rawValue.bigEndian, as: UInt32.self)
-      bytes.storeBytes(of: hash.bigEndian, toByteOffset: 4, as: UInt64.self)
-    }
+    var key = RowKey(unhashedOf: id, capacity: Self.usualKeyBytes)
+    for value in values { KeyCodec.appendPartition(value, to: &key.bytes) }
+    key.setHeader(table: id, hash: id < FixedOrder.firstTable ? nil : FixedOrder.hash(values))
+    return key
   }
 
   /// Room for most whole keys, so that the other components need no second allocation.
@@ -94,25 +73,25 @@ public struct IndexLayout: Equatable, Sendable {
   /// type, or is no value that a key may have.
   public func row(of item: EncodedItem, base row: RowKey) throws(MalformedBytes) -> RowKey? {
     if vector != nil { return try vectorRow(of: item) == nil ? nil : vectorKey(base: row) }
-    var bytes = beginKey()
-    guard try visit(partition, of: item, bytesMax: Self.partitionBytesMax, { KeyCodec.appendPartition($0, to: &bytes) })
-    else { return nil }
+    var key = RowKey(unhashedOf: id, capacity: Self.usualKeyBytes)
+    func append(_ value: EncodedKeyValue) { KeyCodec.appendPartition(value, to: &key.bytes) }
+    guard try visit(partition, of: item, bytesMax: KeySizes.partitionBytesMax, append) else { return nil }
     if isLocal {
-      setHeader(of: &bytes, hash: row.hash)
+      key.setHeader(table: id, hash: row.hash)
     } else {
-      setHeader(of: &bytes, hash: id < FixedOrder.firstTable ? nil : FixedOrder.hash(try values(partition, of: item)))
+      key.setHeader(
+        table: id, hash: id < FixedOrder.firstTable ? nil : FixedOrder.hash(try values(partition, of: item)))
     }
-    guard try visit(sort, of: item, bytesMax: Self.sortBytesMax, { KeyCodec.appendPartition($0, to: &bytes) })
-    else { return nil }
-    bytes += rest(ofBase: row)
-    return RowKey(bytes: bytes)
+    guard try visit(sort, of: item, bytesMax: KeySizes.sortBytesMax, append) else { return nil }
+    key.bytes += rest(ofBase: row)
+    return key
   }
 
   /// The values of the index's key attributes, partition first; nil if the item has no row.
   public func values(of item: EncodedItem) throws(MalformedBytes) -> [AttributeValue]? {
     if vector != nil { return try vectorRow(of: item) == nil ? nil : [] }
-    guard try visit(partition, of: item, bytesMax: Self.partitionBytesMax, { _ in }),
-      try visit(sort, of: item, bytesMax: Self.sortBytesMax, { _ in })
+    guard try visit(partition, of: item, bytesMax: KeySizes.partitionBytesMax, { _ in }),
+      try visit(sort, of: item, bytesMax: KeySizes.sortBytesMax, { _ in })
     else { return nil }
     return try values(partition + sort, of: item)
   }
@@ -123,22 +102,6 @@ public struct IndexLayout: Equatable, Sendable {
     for value in sort { KeyCodec.appendPartition(value, to: &key.bytes) }
     key.bytes += rest(ofBase: base)
     return key
-  }
-
-  /// DynamoDB's reason for refusing an item whose partition attributes, or sort attributes, are too long together.
-  ///
-  /// - Parameter bytes: the size of the item's values of these attributes.
-  public func sizeFault(bytes: ([KeyAttribute]) -> Int) -> String? {
-    guard vector == nil else { return nil }
-    if bytes(partition) > Self.partitionBytesMax {
-      return "Size of hashkey has exceeded the maximum size limit of2048 bytes"
-    }
-    return bytes(sort) > Self.sortBytesMax
-      ? "Aggregated size of all range keys has exceeded the size limit of 1024 bytes" : nil
-  }
-
-  public func sizeFault(of item: EncodedItem) -> String? {
-    sizeFault { keys in keys.reduce(0) { $0 + ((try? item.keyValue(named: $1.name))?.sizeBytes ?? 0) } }
   }
 
   /// Hands the item's values of these attributes to `take`. False unless they make a key.

@@ -71,7 +71,7 @@ extension VectorSettings {
         + "The AttributeValue for a key attribute cannot contain an empty \(key.type == .string ? "string" : "binary") "
         + "value. IndexName: \(indexName), IndexKey: \(name)"
     }
-    guard value.sizeBytes > IndexLayout.partitionBytesMax else { return nil }
-    return invalid("Attribute '\(name)' exceeds the maximum size of \(IndexLayout.partitionBytesMax) bytes.")
+    guard value.sizeBytes > KeySizes.partitionBytesMax else { return nil }
+    return invalid("Attribute '\(name)' exceeds the maximum size of \(KeySizes.partitionBytesMax) bytes.")
   }
 }

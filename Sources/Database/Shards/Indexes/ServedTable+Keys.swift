@@ -24,14 +24,20 @@ extension ServedTable {
   func keyFault(of item: EncodedItem) throws(MalformedBytes) -> String? {
     for plan in plans {
       if let fault = plan.layout.vectorFault({ try? item.value(named: $0) }) { return fault }
-      for key in plan.keys where plan.layout.vector == nil {
+      guard plan.layout.vector == nil else { continue }
+      var sizes = KeySizes()
+      for (position, key) in plan.keys.enumerated() {
+        guard let encoded = try item.keyValue(named: key.name) else { continue }
+        if position < plan.layout.partition.count {
+          sizes.add(partition: encoded.sizeBytes)
+        } else {
+          sizes.add(sort: encoded.sizeBytes)
+        }
         // Only a wrong value is decoded.
-        guard try item.keyValue(named: key.name)?.fits(key.type, bytesMax: .max) == false,
-          let value = try item.value(named: key.name)
-        else { continue }
+        guard !encoded.fits(key.type, bytesMax: .max), let value = try item.value(named: key.name) else { continue }
         if let fault = putFault(of: value, key) { return fault }
       }
-      if let fault = plan.layout.sizeFault(of: item) { return Self.invalid + fault }
+      if let fault = sizes.fault { return Self.invalid + fault }
     }
     return nil
   }
@@ -56,14 +62,19 @@ extension ServedTable {
   func keyFault(from old: AttributeMap, to new: AttributeMap) -> String? {
     for plan in plans {
       if let fault = plan.layout.vectorFault({ new[$0] == old[$0] ? nil : new[$0] }) { return fault }
-      for key in plan.keys where plan.layout.vector == nil {
+      guard plan.layout.vector == nil else { continue }
+      for key in plan.keys {
         guard let value = new[key.name], value != old[key.name] else { continue }
         if let fault = fault(of: value, key) { return fault }
       }
-      let fault = plan.layout.sizeFault { keys in
-        keys.allSatisfy { new[$0.name] == old[$0.name] } ? 0 : keys.reduce(0) { $0 + (new[$1.name]?.sizeBytes ?? 0) }
+      var sizes = KeySizes()
+      if plan.layout.partition.contains(where: { new[$0.name] != old[$0.name] }) {
+        for key in plan.layout.partition { sizes.add(partition: new[key.name]?.sizeBytes ?? 0) }
       }
-      if let fault { return Self.invalid + fault }
+      if plan.layout.sort.contains(where: { new[$0.name] != old[$0.name] }) {
+        for key in plan.layout.sort { sizes.add(sort: new[key.name]?.sizeBytes ?? 0) }
+      }
+      if let fault = sizes.fault { return Self.invalid + fault }
     }
     return nil
   }

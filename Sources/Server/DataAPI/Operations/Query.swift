@@ -68,16 +68,12 @@ enum Query {
 
   /// Of the two bounds of BETWEEN only the longer one counts.
   private static func checkSizes(_ key: KeyCondition, _ service: Service) throws(APIError) {
-    do throws(APIError) {
-      for value in key.partition { try KeyChecks.checkSizes(value, nil) }
-      guard key.partition.reduce(0, { $0 + $1.sizeBytes }) <= KeyChecks.partitionBytesMax else {
-        throw .invalid("Aggregated size of all hash keys has exceeded the size limit of 2048 bytes")
-      }
-      let lastBytes = key.sort?.operands.lazy.map(\.sizeBytes).max() ?? 0
-      if key.leading.reduce(lastBytes, { $0 + $1.sizeBytes }) > KeyChecks.sortBytesMax { throw KeyChecks.longSortKey }
-    } catch {
-      try service.tolerate(error, "DynamoDB refuses a Query with a value that is too long for a key")
-    }
+    var sizes = KeySizes()
+    for value in key.partition { sizes.add(partition: value.sizeBytes) }
+    for value in key.leading { sizes.add(sort: value.sizeBytes) }
+    sizes.add(sort: key.sort?.operands.lazy.map(\.sizeBytes).max() ?? 0)
+    guard let fault = sizes.fault else { return }
+    try service.tolerate(.invalid(fault), "DynamoDB refuses a Query with a value that is too long for a key")
   }
 
   private static func checkHarmless(

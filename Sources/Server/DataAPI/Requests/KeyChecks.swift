@@ -5,11 +5,7 @@ internal import Messages
 
 /// Primary keys of requests: checked against a table's schema, and made into row keys.
 enum KeyChecks {
-  static let partitionBytesMax = 2_048
-  static let sortBytesMax = 1_024
   static let mismatch = APIError.validation("The provided key element does not match the schema")
-  static let longSortKey = APIError.invalid(
-    "Aggregated size of all range keys has exceeded the size limit of 1024 bytes")
   /// Only the messages about empty keys begin like this.
   private static let emptyOpening: String = "One or more parameter values are not valid."
 
@@ -77,12 +73,11 @@ enum KeyChecks {
         + "\(kind) value. Key: \(key.text)")
   }
 
-  /// The texts are DynamoDB's own, missing blank included.
   static func checkSizes(_ partition: AttributeValue?, _ sort: AttributeValue?) throws(APIError) {
-    if let partition, partition.sizeBytes > partitionBytesMax {
-      throw .invalid("Size of hashkey has exceeded the maximum size limit of2048 bytes")
-    }
-    if let sort, sort.sizeBytes > sortBytesMax { throw longSortKey }
+    var sizes = KeySizes()
+    sizes.add(partition: partition?.sizeBytes ?? 0)
+    sizes.add(sort: sort?.sizeBytes ?? 0)
+    if let fault = sizes.fault { throw .invalid(fault) }
   }
 
   /// An item that has an index's key attribute must have it with the index's type, not empty and not too long.
@@ -93,13 +88,17 @@ enum KeyChecks {
       // Only the message needs the decoded value.
       if let value = item.attribute(key.name) { try checkIndexKey(value, key, index) }
     }
-    for index in table.indexes where index.status != .deleting {
-      if let fault = index.layout.sizeFault(of: item) { throw .invalid(fault) }
+    // The sums come last, because the errors above name the attribute and the index.
+    for index in table.indexes where index.status != .deleting && index.layout.vector == nil {
+      var sizes = KeySizes()
+      for key in index.layout.partition { sizes.add(partition: item.keyValue(key.name)?.sizeBytes ?? 0) }
+      for key in index.layout.sort { sizes.add(sort: item.keyValue(key.name)?.sizeBytes ?? 0) }
+      if let fault = sizes.fault { throw .invalid(fault) }
     }
   }
 
   private static func bytesMax(of key: KeyAttribute, in index: IndexDefinition) -> Int {
-    index.key.partition.contains(key) ? partitionBytesMax : sortBytesMax
+    index.key.partition.contains(key) ? KeySizes.partitionBytesMax : KeySizes.sortBytesMax
   }
 
   static func checkIndexKey(
