@@ -1,5 +1,4 @@
 // Counts a process's allocations under LD_PRELOAD, in the file $ALLOCATION_COUNTS/PID. It needs glibc.
-#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <stdint.h>
@@ -8,8 +7,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-void *__libc_malloc(size_t), *__libc_calloc(size_t, size_t), *__libc_realloc(void *, size_t);
-void *__libc_memalign(size_t, size_t);
+#include "../../Tests/CAllocations/wrappers.h"
 
 static _Atomic uint64_t before_start;
 static _Atomic uint64_t *count = &before_start;
@@ -25,23 +23,4 @@ __attribute__((constructor)) static void start(void) {
   count = mapped;
 }
 
-void *malloc(size_t size) {
-  ++*count;
-  return __libc_malloc(size);
-}
-
-void *calloc(size_t number, size_t size) {
-  ++*count;
-  return __libc_calloc(number, size);
-}
-
-void *realloc(void *old, size_t size) {
-  ++*count;
-  return __libc_realloc(old, size);
-}
-
-int posix_memalign(void **result, size_t alignment, size_t size) {
-  ++*count;
-  *result = __libc_memalign(alignment, size);
-  return *result ? 0 : ENOMEM;
-}
+static void count_allocation(void) { ++*count; }
