@@ -507,7 +507,7 @@ let package = Package(
     tests("HL7Tests", uses: ["Gateway", "HL7", "Records", "ServiceKit", "TimeZones"]),
     tests("ChartTests", uses: ["Client", "Environment", "HL7", "ImageKit", "Items", "Records", "Settings"]),
     tests(
-      "FHIRTests", uses: ["FHIRModel", "FHIRSearch", "Items", "ReportCodes", "Settings", "TimeZones"],
+      "FHIRTests", uses: ["FHIRModel", "FHIRSearch", "Gateway", "Items", "ReportCodes", "Settings", "TimeZones"],
       resources: ["cases"]),
     tests("SampleDataTests", uses: ["Bytes", "Dates", "Items", "SampleData", "Settings"]),
     tests(

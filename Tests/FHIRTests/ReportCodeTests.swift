@@ -1,6 +1,8 @@
 import ReportCodes
 import Testing
 
+@testable import Gateway
+
 struct ReportCodeTests {
   private let table: CodeTable
 
@@ -51,6 +53,23 @@ struct ReportCodeTests {
       let codes = mentions(in: rule.text()).flatMap(\.codes).filter { $0.system.contains("icd-10") }.map(\.code)
       #expect(codes.joined(separator: " ") == rule.expected, "\(rule.given)")
     }
+  }
+
+  /// The drill `patient-journey` expects these codes.
+  @Test func syntheticReportsGetTheCodesThatTheyName() {
+    var diagnoses = Set<String>()
+    for visit in 0..<200 {
+      let messages = SyntheticDay.visit(visit, seed: 1)
+      guard let study = messages.compactMap(\.study).first, let report = messages.compactMap(\.report).last else {
+        continue
+      }
+      let text = (report.findings + [report.impression]).joined(separator: "\n")
+      let present = table.judge(text, procedure: study.procedure.text).mentions.filter { $0.certainty == .present }
+      let codes = Set(present.flatMap(\.codes).filter { $0.system.contains("icd-10") }.map(\.code))
+      #expect(codes == Set(report.codes), "\(study.procedure.text): \(text)")
+      diagnoses.formUnion(codes)
+    }
+    #expect(diagnoses.count == 9)
   }
 
   @Test func aNegationReachesThroughALongTextWithoutPoints() {
