@@ -82,6 +82,25 @@ import Testing
     #expect(!server.isReady(ProcessIdentity(pid: 78, startTime: 1)) && !server.isReady(nil))
   }
 
+  /// In a new container, the number of a killed server soon belongs to another process.
+  @Test(arguments: [false, true]) func locksAreRemovedUnlessTheServerStillRuns(isRunning: Bool) throws {
+    let server = PostgresServer(try temporaryFolder(), "pg")
+    let sockets = "\(server.dataPath)/\(PostgresPrimary.socketFolder)"
+    try Files.makeFolder(sockets)
+    let arguments = ["-f", "/dev/null"] + (isRunning ? [server.dataPath] : [])
+    let pid = try Program(executable: "/usr/bin/tail", arguments: arguments).spawn(output: .nothing)
+    defer {
+      kill(pid, SIGKILL)
+      _ = Termination.wait(for: pid)
+    }
+    let locks = ["\(server.dataPath)/postmaster.pid", "\(sockets)/.s.PGSQL.5000.lock"]
+    for lock in locks {
+      try Files.replace(lock, with: "\(pid)\n\(server.dataPath)\n1\n5000\n\n127.0.0.1\n0 0\nready\n")
+    }
+    try server.vacate()
+    #expect(locks.map(Files.exists) == [isRunning, isRunning])
+  }
+
   /// Every user of a machine can read arguments; settings, `cluster.json` and reports are shown around.
   @Test func aPasswordGoesToAFileAndNowhereElse() throws {
     let folder = try temporaryFolder()

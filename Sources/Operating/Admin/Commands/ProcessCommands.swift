@@ -174,7 +174,7 @@ public struct ProcessCommands: Sendable {
     var description = try ClusterDescription.ofRunning(folder)
     let logPath = folder.logPath(of: name)
     ChildLog.rotate(logPath)
-    if process.role == .postgres { PostgresServer(folder, name).waitUntilVacant() }
+    if process.role == .postgres { try PostgresServer(folder, name).vacate() }
     try Launcher.checkFolder(of: process, folder)
     let identity = try Launcher.command(process, folder, description.faults, in: description).start(
       output: .file(logPath))

@@ -180,10 +180,7 @@ public final class Supervisor: Sendable {
     guard !table.isStopping else { throw CommandError("the cluster is being taken down") }
     let logPath = folder.logPath(of: name)
     ChildLog.rotate(logPath)
-    if process.role == .postgres {
-      try PostgresServer(folder, name).prepare()
-      PostgresServer(folder, name).waitUntilVacant()
-    }
+    if process.role == .postgres { try PostgresServer(folder, name).prepare() }
     try Launcher.checkFolder(of: process, folder)
     let command: Program = try Launcher.command(
       process, folder, table.description.faults, in: table.description)

@@ -69,8 +69,7 @@ package struct MemberKeeper {
     guard let member = group.servers.first(where: { $0.name == name }) else {
       throw CommandError("the settings in the folder \(name) have no member of that name")
     }
-    server.waitUntilVacant()
-    try server.forgetOriginal()
+    try server.vacate()
     let setup = PatroniSetup(group: group, member: member, server: server)
     return try (setup.program(), setup.relays())
   }

@@ -109,7 +109,7 @@ extension PostgresServer {
     if isRunning, let partner, let own: ClusterPlan.Partner = PostgresServer(folder, partner.name).partner {
       return try programs().command("psql", ["-XAtw", "-d", url(port: own.port) + "&connect_timeout=10"])
     }
-    waitUntilVacant()
+    try vacate()
     return try programs().command("postgres", ["--single", "-D", dataPath, Self.role])
   }
 

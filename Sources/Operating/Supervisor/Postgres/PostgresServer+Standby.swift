@@ -28,7 +28,7 @@ extension PostgresServer {
       source.isRunning && source.announced?.state.hasPrefix("ready") == true
     }
     // The helper processes of a killed server may still write there.
-    waitUntilVacant()
+    try vacate()
     // Only a server that has run has this file. It may have commits that its partner lacks.
     if Files.exists("\(dataPath)/postmaster.opts") { _ = try stepDown() }
     try makeDataFolder()

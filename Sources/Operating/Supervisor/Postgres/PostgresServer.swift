@@ -131,10 +131,19 @@ package struct PostgresServer: Sendable {
     return Files.text("/proc/\(pid)/cmdline")?.contains(dataPath) == true
   }
 
-  /// Waits, within a bound, until no process of an earlier server works in the data: a new one would refuse to start.
-  package func waitUntilVacant() {
+  /// Waits, within a bound, until no process of an earlier server works in the data. Then it removes that server's locks.
+  ///
+  /// PostgreSQL refuses to start if a lock file names a living process. In a copy of the data that is the original server.
+  /// After a reboot or in a new container, the number can belong to any process or thread.
+  package func vacate() throws(CommandError) {
     let deadline = ContinuousClock.now + .milliseconds(Self.vacateTimeoutMs)
-    while ContinuousClock.now < deadline, isOccupied { Pause.milliseconds(5) }
+    while isOccupied || isRunning {
+      guard ContinuousClock.now < deadline else { return }
+      Pause.milliseconds(5)
+    }
+    let sockets = "\(dataPath)/\(PostgresPrimary.socketFolder)"
+    for name in Files.names(in: sockets) where name.hasSuffix(".lock") { try Files.removeTree("\(sockets)/\(name)") }
+    try Files.removeTree(pidPath)
   }
 
   private var isOccupied: Bool {
@@ -157,14 +166,6 @@ package struct PostgresServer: Sendable {
     }
   }
 
-  /// A copy of a running server's data names that server's process, and PostgreSQL would refuse to start.
-  func forgetOriginal() throws(CommandError) {
-    guard let named: Substring = pidLines.dropFirst().first, !named.isEmpty, named != dataPath, !isOccupied else {
-      return
-    }
-    try Files.removeTree(pidPath)
-  }
-
   // MARK: The first start
 
   /// Makes the server's files, unless an earlier start did.
@@ -174,7 +175,7 @@ package struct PostgresServer: Sendable {
       "\(requiresTLS ? "hostssl" : "host") \($0) \(Self.role) 127.0.0.1/32 scram-sha-256\n"
     }
     try Files.replace(accessPath, with: (access + PostgresBackup(folder).accessRules.map { $0 + "\n" }).joined())
-    try forgetOriginal()
+    try vacate()
     guard !isMade else { return try admitStandby() }
     // Only a server that has run writes this file. Its data may hold the user's own tables.
     guard Files.exists(passwordPath) || !Files.exists("\(dataPath)/postmaster.opts") else {
@@ -213,7 +214,6 @@ package struct PostgresServer: Sendable {
     guard partner != nil, let text: String = Files.text(passwordPath), !text.contains(":replication:"),
       let password: Substring = text.split(separator: "\n").first?.split(separator: ":").last
     else { return }
-    waitUntilVacant()
     try execute(Self.standbyRights, in: Self.role, try programs())
     try keep(String(password), allowsCopies: true)
   }
