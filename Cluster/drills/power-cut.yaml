@@ -13,6 +13,8 @@ expect:
   converged_within_s: 20
 selftest:
   without: disks that keep what they say is synced
+  # Replicas lose tails of different lengths. A leader that notices this stops, and then nothing can be counted.
+  topology: one-copy
   timeline:
     - {at: 5s, fault: corrupt, target: nodes, file: tail}
   missed: [lost_acknowledged_writes, linearizable]
