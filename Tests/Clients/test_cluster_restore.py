@@ -144,12 +144,14 @@ def test_a_time_before_every_copy_or_an_unreadable_archive_changes_nothing(clust
     early = attempt(cluster, "cluster", "restore", "--discard-nodes", *BOTH, "--time", "2020-01-01T00:00:00")
     assert early.returncode == 1 and "a later --time" in early.stderr, early.stderr
     assert not list(cluster.data.glob("*/data.*")) and keys(client, "seeded") == ["kept"]
+    # A running node would store its key ring again with its next object.
+    cluster.command("down")
     for ring in (cluster.data / "archive.d").rglob("*.keyring"):
         ring.write_bytes(b"damaged")
+    files = {path: path.read_bytes() for path in cluster.data.glob("n?/data/**/*") if path.is_file()}
     locked = attempt(cluster, "cluster", "restore", "--discard-nodes", *BOTH)
     assert locked.returncode == 1 and "cannot be read" in locked.stderr, locked.stderr
-    assert not list(cluster.data.glob("*/data.*")) and keys(client, "seeded") == ["kept"]
-    cluster.command("down")
+    assert files and all(path.read_bytes() == content for path, content in files.items())
     for node in "n1", "n2":
         shutil.rmtree(cluster.data / node / "data")
     assert "holds archived tables" in attempt(cluster, "cluster", "up", "--detach", "--port", "0").stderr
