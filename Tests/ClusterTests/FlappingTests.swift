@@ -67,7 +67,8 @@ extension RealProcesses {
       let others = ["n1", "n2", "n3"].filter { $0 != node }.joined(separator: ",")
       var stood = 0
       for round in 0..<Self.rounds {
-        let away = [100, 400, 200, 300][round % 4]
+        // A follower draws its time-out once, and that can be as long as 600 ms.
+        let away = [100, 700, 200, 300][round % 4]
         let isCut = round % 4 < 2
         try cluster.order(isCut ? .partition([node, others]) : .pause(node))
         try await Task.sleep(for: .milliseconds(away))
