@@ -35,3 +35,7 @@ def _files(folder: Path) -> set[Path]:
         elif entry.is_file():
             found.add(Path(entry))
     return found
+
+
+def files(folder):
+    return {path: path.read_bytes() for path in folder.rglob("*") if path.is_file()}

@@ -12,6 +12,7 @@ import pytest
 from backed_up import active, attempt, backup, items, keys, protect, put, recovery, report, store
 from clusters import BINARY, gantry
 from emulation import Cluster, Json, create, started
+from on_disk import files
 from waiting import until
 
 TOPOLOGY = """
@@ -148,12 +149,14 @@ def test_a_time_before_every_copy_or_an_unreadable_archive_changes_nothing(clust
     cluster.command("down")
     for ring in (cluster.data / "archive.d").rglob("*.keyring"):
         ring.write_bytes(b"damaged")
-    files = {path: path.read_bytes() for path in cluster.data.glob("n?/data/**/*") if path.is_file()}
+    folders = [cluster.data / node / "data" for node in ("n1", "n2")]
+    before = [files(folder) for folder in folders]
     locked = attempt(cluster, "cluster", "restore", "--discard-nodes", *BOTH)
     assert locked.returncode == 1 and "cannot be read" in locked.stderr, locked.stderr
-    assert files and all(path.read_bytes() == content for path, content in files.items())
-    for node in "n1", "n2":
-        shutil.rmtree(cluster.data / node / "data")
+    assert not list(cluster.data.glob("*/data.*"))
+    assert all(before) and [files(folder) for folder in folders] == before
+    for folder in folders:
+        shutil.rmtree(folder)
     assert "holds archived tables" in attempt(cluster, "cluster", "up", "--detach", "--port", "0").stderr
 
 

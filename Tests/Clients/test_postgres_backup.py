@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from clusters import LocalCluster, gantry
 from document_service import KEY, minio
-from on_disk import matches
+from on_disk import files, matches
 from postgres import psql
 from test_tls import MIRROR, SMALL
 from power_cut import cut_power
@@ -75,10 +75,6 @@ class Billing(LocalCluster):
         done = self.attempt("cluster", "restore", "--topology", self.topology, *flags)
         assert done.returncode == 1, done.stdout
         return done.stdout + done.stderr
-
-
-def files(folder):
-    return {path: path.read_bytes() for path in folder.rglob("*") if path.is_file()}
 
 
 def now():
