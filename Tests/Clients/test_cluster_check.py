@@ -7,7 +7,7 @@ import time
 import pytest
 from clusters import attempt, gantry, running_cluster
 from fhir_service import postgres_of
-from hl7_department import message, pid
+from hl7_department import message, order, pid
 from imaging_service import rejection, series, stow
 from postgres import psql
 from signed_cluster import read_key
@@ -182,10 +182,40 @@ def test_each_store_that_missed_a_new_name_is_found(site):
     assert "Married" in site.text(printed)
 
 
+def test_a_study_is_compared_while_its_report_waits_for_imaging(site):
+    chart = site.reported()
+    (instance,) = series(**study(chart.mrn))
+    (key,) = site.scan([instance])
+    eventually(lambda: site.studies(chart), [("available", 1)])
+    file = {"bucket": "ris-images", "objectKey": key}
+    content = site.s3.get_object(Bucket="ris-images", Key=key)["Body"].read()
+    with site.stopped("imaging"):
+        # A repair marks the series as changed, and only imaging takes that mark off.
+        site.lose(file)
+        site.check("--repair", status=99)
+        site.s3.put_object(Bucket="ris-images", Key=key, Body=content)
+        site.check("--repair", "--wait", 5)
+        assert site.studies(chart) == [("available", 1)]
+
+        assert site.send(message("ADT^A31", pid(chart.mrn, "Married^Ada||19700102|F"), at="1200")) == "AA"
+        assert ("images", "differs", instance.StudyInstanceUID) in findings(site.check("--wait", 1, status=99))
+    site.check()
+
+
+def test_a_study_that_missed_its_late_order_is_found(site):
+    (instance,) = series(**study("LATE"))
+    site.scan([instance])
+    until(lambda: instance.StudyInstanceUID in attempt("imaging", "review", "--json", env=site.environment).stdout)
+    with site.stopped("imaging"):
+        assert site.send(order("LATE", "NW")) == "AA"
+        assert ("images", "differs", instance.StudyInstanceUID) in findings(site.check("--wait", 1, status=99))
+    site.check()
+
+
 def test_an_order_that_the_board_would_miss_is_found(site):
     (waiting,), (read,) = Chart(site).items("ORDER"), site.reported().items("ORDER")
-    for order in waiting, read:
-        site.table.update_item(Key={"PK": order["PK"], "SK": order["SK"]}, UpdateExpression="REMOVE GSI1PK, reportedAt")
+    for item in waiting, read:
+        site.table.update_item(Key={"PK": item["PK"], "SK": item["SK"]}, UpdateExpression="REMOVE GSI1PK, reportedAt")
     found = findings(site.check("--wait", 1, status=99))
     assert [each for each in found if each[0] == "board"] == [("board", "refused", f"{waiting['PK']} {waiting['SK']}")]
     site.table.put_item(Item=waiting)

@@ -1,7 +1,6 @@
 package import DocumentKit
 package import ImageKit
 internal import ImageStore
-internal import OS
 internal import Records
 internal import Streams
 internal import Telemetry
@@ -14,11 +13,12 @@ package struct StudyCheck {
     var lostFiles = 0
   }
 
-  /// A report may pass between the reads of the table and the index.
-  private static let looksMax = 3
-  /// The imaging service needs a moment to follow the chart. The check waits so often, for all studies together.
-  private static let pausesMax = 20
-  private static let pause = Duration.milliseconds(500)
+  private struct Suspect {
+    let uid: String
+    let datastores: Set<String>
+    let difference: String
+    let version: StudyReading.Version
+  }
 
   private let images: Images
   private let reporter: StudyReporter?
@@ -33,8 +33,11 @@ package struct StudyCheck {
     self.images = images
     self.check = check
     series = SeriesCheck(images, files: files, check)
-    reporter = settings.orders.map {
-      StudyReporter(images: images, recorder: StudyRecorder(RecordTable($0, service.client)))
+    reporter = settings.orders.map { table in
+      let recorder = StudyRecorder(RecordTable(table, service.client)) { id in
+        StoreCheck.tell("warning: the dose of the study \(id) is above a threshold; tell the medical physicist")
+      }
+      return StudyReporter(images: images, recorder: recorder)
     }
   }
 
@@ -45,16 +48,17 @@ package struct StudyCheck {
       studies[uid, default: Study()].accession = StudyImages(item).accessionNumber
       if isStray { strays[uid] = StudyImages(item) }
     }
-    var pausesLeft = Self.pausesMax
+    var suspects: [Suspect] = []
     for (number, uid) in studies.keys.sorted().enumerated() {
       check.progress("\(number) of \(studies.count) studies compared with the charts")
       let study = studies[uid] ?? Study()
-      let unknown = try await compare(uid, in: study.datastores, stray: strays[uid], pausesLeft: &pausesLeft)
+      let unknown = try await compare(uid, in: study.datastores, stray: strays[uid], suspects: &suspects)
       let lost = max(study.lostFiles, unknown)
       guard lost > 0 else { continue }
       check.add(
         .missing, uid, "send this study again (accession \(study.accession ?? "none"), lost instances: \(lost))")
     }
+    for suspect in try await check.lasting(suspects, look: look(at:)) { try await settle(suspect) }
   }
 
   /// By UID.
@@ -79,7 +83,7 @@ package struct StudyCheck {
   }
 
   /// Returns how many instances the table knows that the index lacks.
-  private func compare(_ uid: String, in datastores: Set<String>, stray: StudyImages?, pausesLeft: inout Int)
+  private func compare(_ uid: String, in datastores: Set<String>, stray: StudyImages?, suspects: inout [Suspect])
     async throws -> Int
   {
     guard let reporter else { return 0 }
@@ -87,26 +91,24 @@ package struct StudyCheck {
       if check.repairs { try await reporter.recorder.markAsLost(stray) }
       return stray.instanceCount
     }
-    var difference = ""
-    for look in 1...Self.looksMax {
-      let (lost, isShown, hasPatient) = try await reporter.compare(uid, in: datastores)
-      if lost > 0, check.repairs { try await reporter.report(uid, in: datastores, readsLists: true) }
-      if lost > 0 || isShown && hasPatient { return lost }
-      difference =
-        isShown
-        ? "the image index does not show this study's patient as the chart has it"
-        : "the department's table does not show this study as it is stored"
-      if look < Self.looksMax, pausesLeft > 0 {
-        pausesLeft -= 1
-        try await TaskTimer.sleep(for: Self.pause)
-      }
+    let found = try await reporter.compare(uid, in: datastores)
+    if found.lost > 0 {
+      if check.repairs { try await reporter.report(uid, in: datastores, readsLists: true) }
+    } else if let difference = found.difference {
+      suspects.append(Suspect(uid: uid, datastores: datastores, difference: difference, version: found.version))
     }
-    if check.repairs {
-      try await reporter.report(uid, in: datastores, readsLists: true)
-      check.result.repaired += 1
-    } else {
-      check.add(.differs, uid, difference)
-    }
-    return 0
+    return found.lost
+  }
+
+  /// A study that is still arriving may differ at every look, so a change of its instances clears it too.
+  private func look(at suspect: Suspect) async throws -> Suspect? {
+    guard let found = try await reporter?.compare(suspect.uid, in: suspect.datastores) else { return nil }
+    return found.difference != nil && found.version == suspect.version ? suspect : nil
+  }
+
+  private func settle(_ suspect: Suspect) async throws {
+    guard check.repairs else { return check.add(.differs, suspect.uid, suspect.difference) }
+    try await reporter?.report(suspect.uid, in: suspect.datastores, readsLists: true)
+    check.result.repaired += 1
   }
 }

@@ -6,6 +6,8 @@ internal import TimeZones
 
 /// Reads a study from all datastores, as often as one report needs it.
 final class StudyReading {
+  /// By image set. It changes with the instances.
+  typealias Version = [String: [Int]]
   private typealias Series = (record: SeriesRecord, attributes: DICOMSet)
 
   private static let universalEntityID: DICOMTag = 0x0040_0032
@@ -14,11 +16,11 @@ final class StudyReading {
   private let images: Images
   private var datastores: Set<String>
   /// Many events take several transactions, but their reports are read once.
-  private var knownFacts: (counts: [String: [Int]], facts: StoredStudy.Facts) = ([:], [:])
+  private var knownFacts: (version: Version, facts: StoredStudy.Facts) = ([:], [:])
   /// Of the last read.
   private(set) var copies: [IndexedStudy] = []
-  /// Whether the last read found a change that is not reported yet.
-  private(set) var isOnItsWay = false
+
+  var version: Version { Self.version(of: series) }
 
   /// Oldest first.
   private var series: [Series] { copies.flatMap(\.series).sorted { $0.record.createdAtMs < $1.record.createdAtMs } }
@@ -49,7 +51,6 @@ final class StudyReading {
     for datastore in datastores where !study.deletedSeries.isEmpty && !study.isRejected {
       study.isRejected = try await images.index.hasRejectionNote(in: StudyPlace(datastore: datastore, uid: uid))
     }
-    isOnItsWay = !study.deletedSeries.isEmpty || all.contains { $0.record.isChanged }
     return study
   }
 
@@ -70,11 +71,8 @@ final class StudyReading {
 
   private func facts(of imageSets: Set<String>) async throws -> StoredStudy.Facts {
     let own = series.filter { imageSets.contains($0.record.place.imageSet) }
-    let counts = Dictionary(
-      uniqueKeysWithValues: own.map(\.record).map {
-        ($0.place.imageSet, [$0.instanceCount, $0.intactCount, $0.updatedAtMs])
-      })
-    if counts == knownFacts.counts { return knownFacts.facts }
+    let version = Self.version(of: own)
+    if version == knownFacts.version { return knownFacts.facts }
     var found = StudyFacts(studyUID: uid, zone: images.settings.timeZone)
     for (record, summary) in own {
       try await images.visitNotableInstances(of: record, modality: summary.text(.modality) ?? "") { found.add($0) }
@@ -82,8 +80,15 @@ final class StudyReading {
     var facts: StoredStudy.Facts = [:]
     for (id, event) in found.doseItems { facts["DOSE#\(id)"] = event }
     facts["CONTRAST"] = found.contrastItem
-    knownFacts = (counts, facts)
+    knownFacts = (version, facts)
     return facts
+  }
+
+  private static func version(of series: [Series]) -> Version {
+    Dictionary(
+      uniqueKeysWithValues: series.map(\.record).map {
+        ($0.place.imageSet, [$0.instanceCount, $0.intactCount, $0.updatedAtMs])
+      })
   }
 
   static func label(of set: DICOMSet) -> ImageLabel {

@@ -7,6 +7,14 @@ internal import StoreSupport
 
 /// Tells the department's table what the index has of a study, and tells the index whose study it is.
 struct StudyReporter: Sendable {
+  struct Comparison {
+    /// How many instances the table knows that the index lacks.
+    let lost: Int
+    /// Nil if table and index agree.
+    let difference: String?
+    let version: StudyReading.Version
+  }
+
   let images: Images
   let recorder: StudyRecorder
 
@@ -35,14 +43,16 @@ struct StudyReporter: Sendable {
     }
   }
 
-  /// Changes nothing. A study whose report is on its way counts as shown.
-  func compare(_ uid: String, in datastores: Set<String>) async throws -> (lost: Int, isShown: Bool, hasPatient: Bool) {
+  /// Changes nothing.
+  func compare(_ uid: String, in datastores: Set<String>) async throws -> Comparison {
     let reading = StudyReading(uid, in: datastores, of: images)
     let found = try await recorder.compare(uid, read: reading.read)
-    if reading.isOnItsWay { return (found.lost, true, true) }
-    var hasPatient = true
-    for copy in reading.copies where try await !copy.follows(found.chart, readsLists: true) { hasPatient = false }
-    return (found.lost, found.isShown, hasPatient)
+    var difference: String?
+    for copy in reading.copies where try await !copy.follows(found.chart, readsLists: true) {
+      difference = "the image index does not show this study's patient as the chart has it"
+    }
+    if !found.isShown { difference = "the department's table does not show this study as it is stored" }
+    return Comparison(lost: found.lost, difference: difference, version: reading.version)
   }
 
   /// False if the index had to change. The chart may have changed again meanwhile, so the caller then looks once more.

@@ -42,7 +42,8 @@ package struct StudyRecorder: Sendable {
       let stored = try await read(change.ids(in: \.datastores), change.ids(in: \.imageSets))
       let shown = try await change.shownCount()
       result.chart = stored.series.isEmpty ? ChartedStudy() : try await change.update(uid, from: stored)
-      result.isShown = shown == (stored.series.isEmpty ? 0 : change.study.instanceCount)
+      let isMoved = change.study.item.hasChanged([ImagingStudy.schema.matchStatus, ImagingStudy.schema.joinedOrder])
+      result.isShown = !isMoved && shown == (stored.series.isEmpty ? 0 : change.study.instanceCount)
       result.lost = 0
       for series in stored.series.isEmpty ? stored.lostSeries(of: change.study) : change.study.lostSeries {
         result.lost += (Int(series.count ?? "") ?? 0) - stored.intactCounts[series.uid ?? "", default: 0]
