@@ -57,12 +57,27 @@ import Testing
 
     let reload = try await MirrorReload.run(
       target, table: TestBench.table, removesStrangers: true, overwritesEdits: true)
-    #expect(reload == MirrorReload.Report(hasSink: true, removed: 2))
+    #expect(reload.removed == 2)
     for number in 0..<30 { api.write(Sample.patient("p\(number)").with("gender", "x")) }
     try await wait("a second load that is done") { try isLoaded(connection) }
+    try await wait("the changes") { try connection.rowCount("patient WHERE gender = 'x'") == 30 }
     let after = try await verify(api, target)
     #expect(after.isEqual && after.editCount == 0 && after.items == 121, "\(after.text)")
     try await sink.stop()
+  }
+
+  @Test func aReloadSaysWhetherASinkRuns() async throws {
+    let target = try TestServer.shared.database()
+    let connection = try Connection(target)
+    func hasSink() async throws -> Bool {
+      try await MirrorReload.run(target, table: TestBench.table, removesStrangers: false).hasSink
+    }
+    let sink = RunningSink(FakeStreams(), target, mapping: .none)
+    try await wait("a load that is done") { try isLoaded(connection) }
+    // On a busy machine the heartbeat may lapse for a moment.
+    try await wait("a reload that sees the sink") { try await hasSink() }
+    try await sink.stop()
+    #expect(try await !hasSink())
   }
 
   private static let short = """
