@@ -203,7 +203,8 @@ def test_a_study_is_compared_while_its_report_waits_for_imaging(site):
 
 
 def test_a_study_that_missed_its_late_order_is_found(site):
-    (instance,) = series(**study("LATE"))
+    # The images name the patient exactly as the chart will, so only the order can differ.
+    (instance,) = series(**study("LATE", PatientName="Example^Ada", PatientSex="F", IssuerOfPatientID="GENERAL"))
     site.scan([instance])
     until(lambda: instance.StudyInstanceUID in attempt("imaging", "review", "--json", env=site.environment).stdout)
     with site.stopped("imaging"):
