@@ -7,11 +7,6 @@ import Testing
 
 /// Whole sinks, whose mirrors are compared with their tables, mended, and filled by other mappings.
 @Suite(.needsPostgres) struct VerificationTests {
-  private func isLoaded(_ connection: Connection) throws -> Bool {
-    guard !(try connection.query("SELECT to_regclass('gantry_audit_events')").isNull(0, 0)) else { return false }
-    return try connection.query("SELECT 1 FROM gantry_tables WHERE loaded_at IS NOT NULL").count == 1
-  }
-
   private func verify(_ api: FakeStreams, _ target: PostgresTarget) async throws -> VerificationReport {
     try await MirrorVerification(api: api, target: target, table: TestBench.table, residencyKey: nil).run()
   }
@@ -28,7 +23,7 @@ import Testing
     let target = try TestServer.shared.database()
     let connection = try Connection(target)
     let sink = RunningSink(api, target, mapping: try Mapping.load("ris"))
-    try await wait("a load that is done") { try isLoaded(connection) }
+    try await wait("a load that is done") { try connection.hasLoadedTable() }
     let before = try await verify(api, target)
     #expect(before.isEqual && before.items == 121 && before.waiting == 1, "\(before.text)")
 
@@ -59,21 +54,23 @@ import Testing
       target, table: TestBench.table, removesStrangers: true, overwritesEdits: true)
     #expect(reload.removed == 2)
     for number in 0..<30 { api.write(Sample.patient("p\(number)").with("gender", "x")) }
-    try await wait("a second load that is done") { try isLoaded(connection) }
+    try await wait("a second load that is done") { try connection.hasLoadedTable() }
     try await wait("the changes") { try connection.rowCount("patient WHERE gender = 'x'") == 30 }
     let after = try await verify(api, target)
     #expect(after.isEqual && after.editCount == 0 && after.items == 121, "\(after.text)")
     try await sink.stop()
   }
 
-  @Test func aReloadSaysWhetherASinkRuns() async throws {
+  @Test(arguments: [false, true]) func aReloadSaysWhetherASinkRuns(overwritesEdits: Bool) async throws {
     let target = try TestServer.shared.database()
     let connection = try Connection(target)
     func hasSink() async throws -> Bool {
-      try await MirrorReload.run(target, table: TestBench.table, removesStrangers: false).hasSink
+      let reload = try await MirrorReload.run(
+        target, table: TestBench.table, removesStrangers: false, overwritesEdits: overwritesEdits)
+      return reload.hasSink
     }
     let sink = RunningSink(FakeStreams(), target, mapping: .none)
-    try await wait("a load that is done") { try isLoaded(connection) }
+    try await wait("a load that is done") { try connection.hasLoadedTable() }
     // On a busy machine the heartbeat may lapse for a moment.
     try await wait("a reload that sees the sink") { try await hasSink() }
     try await sink.stop()
@@ -105,7 +102,7 @@ import Testing
     ] {
       let sink = RunningSink(api, target, mapping: mapping)
       if mapping.tables.isEmpty {
-        try await wait("a load that is done") { try isLoaded(connection) }
+        try await wait("a load that is done") { try connection.hasLoadedTable() }
       } else {
         try await wait("rows of all items where \(condition)") {
           try connection.query("SELECT count(*) FROM person WHERE \(condition)").integer(0, 0) == 30
@@ -123,7 +120,7 @@ import Testing
     try connection.script("CREATE TABLE person (person_id text PRIMARY KEY)")
     let text: String = "residency: [{attribute: mrn, rule: drop}]\n" + Self.short
     let sink: RunningSink = RunningSink(api, target, mapping: try Mapping.parse(text, file: "a"))
-    try await wait("a load that is done") { try isLoaded(connection) }
+    try await wait("a load that is done") { try connection.hasLoadedTable() }
     let check: MirrorCheck = try await MirrorCheck.run(target, table: TestBench.table, api: api)
     #expect(check == MirrorCheck(items: 1, mirrored: 1, differences: []))
     try await sink.stop()
@@ -135,7 +132,7 @@ import Testing
     let target = try TestServer.shared.database()
     let connection = try Connection(target)
     let sink = RunningSink(api, target, mapping: try Mapping.load("ris"))
-    try await wait("a load that is done") { try isLoaded(connection) }
+    try await wait("a load that is done") { try connection.hasLoadedTable() }
     api.write(Sample.patient("1").with("gender", String(repeating: "x", count: 30)))
     try await wait("a dead letter") { try connection.query("SELECT 1 FROM gantry_dead_letters").count == 1 }
     let check = try await MirrorCheck.run(target, table: TestBench.table, api: api)
@@ -162,7 +159,7 @@ import Testing
     let connection = try Connection(target)
     try connection.script("CREATE TABLE ward (id text PRIMARY KEY); CREATE TABLE bed (id text PRIMARY KEY, ward text)")
     let sink = RunningSink(api, target, mapping: mapping)
-    try await wait("a load that is done") { try isLoaded(connection) }
+    try await wait("a load that is done") { try connection.hasLoadedTable() }
     try connection.script("ALTER TABLE bed ADD FOREIGN KEY (ward) REFERENCES ward")
     api.write(item("BED#1", ward: "w"))
     try await wait("a row that waits") { try connection.query("SELECT 1 FROM gantry_parked").count == 1 }
