@@ -83,13 +83,14 @@ let package = Package(
   name: "gantry",
   products: [
     .executable(name: "gantry", targets: ["gantry"]),
-    // The package in Benchmarks/ is made of these.
+    // These libraries exist only for the package in Benchmarks/. They are no promise: any commit may change them.
     .library(
       name: "GantryParts",
       targets: [
         "Bytes", "Items", "Expressions", "Environment", "Raft", "Journal", "Store", "Messages", "System", "Client",
-        "History", "Load",
+        "History", "ReportKit", "Load",
       ]),
+    .library(name: "MirrorParts", targets: ["Client", "Items", "OS", "PostgreSQL", "Streams", "Sink"]),
     .library(name: "CNGHTTP2", targets: ["CNGHTTP2"]),
   ],
   dependencies: [
@@ -288,10 +289,16 @@ let package = Package(
       "Radiology/DepartmentKit", uses: ["Cache", "ImageKit", "OS", "ServiceKit", "Settings", "TimeZones"],
       with: unoptimised),
     target(
+      "Radiology/Senders",
+      uses: [
+        "Client", "Digests", "Environment", "HL7", "ImageKit", "OS", "ObjectStores", "Settings", "TLS", "TimeZones",
+        nioCore, nioPosix,
+      ]),
+    target(
       "Radiology/Gateway",
       uses: [
         "Client", "DepartmentKit", "Digests", "Environment", "HL7", "ImageKit", "Items", "OS", "ObjectStores",
-        "Records", "ServiceKit", "Settings", "TLS", "Telemetry", "TimeZones", logging, nioCore, nioPosix,
+        "Records", "Senders", "ServiceKit", "Settings", "TLS", "Telemetry", "TimeZones", logging, nioCore, nioPosix,
       ]),
     .target(
       name: "CBoardPage", dependencies: ["CEmbeddedFiles"], path: "Sources/Radiology/CBoardPage", exclude: ["page"]),
@@ -362,7 +369,7 @@ let package = Package(
       "Operating/Admin",
       uses: [
         "Client", "Dates", "Items", "KeyRings", "Losses", "OS", "ServiceKit", "Settings", "Supervisor", "System", "TLS",
-        "Tables", "Topology",
+        "Tables", "Telemetry", "Topology", "Transport",
       ],
       with: unoptimised),
     target("Operating/Restoring", uses: ["Admin", "Bytes", "Client", "Dates", "Items", "OS", "Tables", "Topology"]),
@@ -379,33 +386,32 @@ let package = Package(
       exclude: ["page"]),
 
     target("Testing/History", uses: ["Bytes", "Items"]),
-    target("Testing/ReportKit", uses: ["Items"]),
+    target("Testing/ReportKit", uses: ["Items", "OS", histogram]),
     target("Testing/TableKit", uses: ["Expressions", "Items", "PartiQL"]),
     target(
       "Testing/Load",
       uses: [
         "Bytes", "Client", "Dates", "EmbeddedFiles", "Environment", "Expressions", "History", "Items", "Losses", "OS",
-        "PartiQL", "ReportKit", "SampleData", "Settings", "System", "TableKit", "Tables", deques, histogram, nioCore,
-        nioPosix,
+        "PartiQL", "ReportKit", "SampleData", "Settings", "System", "TableKit", "Tables", deques, nioCore, nioPosix,
       ]),
     target(
       "Testing/CallAnalysis",
       uses: [
-        "Bytes", "CZlib", "Client", "Digests", "Expressions", "Items", "Load", "OS", "PartiQL", "ReportKit", "Settings",
+        "Bytes", "CZlib", "Client", "Digests", "Expressions", "Items", "OS", "PartiQL", "ReportKit", "Settings",
         "TableKit", nioCore, nioHTTP1, nioPosix,
       ]),
     target(
       "Testing/Drills",
       uses: [
         "Admin", "Bytes", "CallAnalysis", "Client", "DepartmentKit", "EmbeddedFiles", "Environment", "FHIRKit",
-        "Gateway", "HL7", "History", "ImageKit", "Items", "Lifecycle", "Load", "Losses", "OS", "ObjectStores",
-        "PostgreSQL", "Records", "ReportKit", "Restoring", "Settings", "Sink", "Streams", "Supervisor", "Tables",
+        "HL7", "History", "ImageKit", "Items", "Lifecycle", "Load", "Losses", "OS", "ObjectStores",
+        "PostgreSQL", "ReportKit", "Restoring", "Senders", "Settings", "Sink", "Streams", "Supervisor", "Tables",
         "Topology",
       ]),
     target(
       "Testing/Exploring",
       uses: [
-        "Admin", "Bytes", "CallAnalysis", "Client", "Dates", "Drills", "Environment", "Expressions", "Items", "Load",
+        "Admin", "Bytes", "CallAnalysis", "Client", "Dates", "Drills", "Environment", "Expressions", "Items",
         "OS", "ReportKit", "TableKit", "Topology",
       ]),
     target(
@@ -432,7 +438,7 @@ let package = Package(
         "DepartmentKit", "DocumentKit", "Drills", "EmbeddedFiles", "Environment", "Exploring", "Gateway", "HL7",
         "HTTPServer", "FHIRKit", "History", "ImageKit", "Items", "KeyRings", "Lifecycle", "Load", "Losses", "Node",
         "OS", "ObjectStores", "Policies", "PostgreSQL", "Recording", "Records", "ReportKit", "Restoring", "Runtime",
-        "ServiceKit", "Serving", "Settings", "Simulation", "Sink", "Streams", "Supervisor", "System", "TLS",
+        "Senders", "ServiceKit", "Serving", "Settings", "Simulation", "Sink", "Streams", "Supervisor", "System", "TLS",
         "Telemetry", "Templates", "TimeZones", "Topology", "Triggers", argumentParser, logging, nioCore, nioPosix,
       ] + indirect,
       path: "Sources/gantry",
@@ -464,7 +470,7 @@ let package = Package(
       "RuntimeTests",
       uses: [
         "Catalog", "Environment", "Items", "Journal", "Messages", "Node", "Runtime", "Serving", "Settings",
-        "SimulatedDisk", "Telemetry", logging,
+        "SimulatedDisk", "Telemetry", "Transport", logging,
       ]),
     tests(
       "InterceptionTests",
@@ -495,26 +501,26 @@ let package = Package(
     tests(
       "DrillsTests",
       uses: [
-        "Admin", "CallAnalysis", "Client", "Drills", "EmbeddedFiles", "Environment", "Gateway", "History", "Items",
-        "Load", "OS", "ReportKit", "Restoring", "Settings", "Sink", "Streams", "Topology",
+        "Admin", "CallAnalysis", "Client", "Drills", "EmbeddedFiles", "Environment", "History", "Items",
+        "Load", "OS", "ReportKit", "Restoring", "Senders", "Settings", "Sink", "Streams", "Topology",
       ]),
     tests(
       "CallAnalysisTests",
       uses: ["CallAnalysis", "Client", "Environment", "Expressions", "Items", "Messages", nioCore, nioHTTP1, nioPosix]),
     tests(
       "ExploringTests",
-      uses: ["CallAnalysis", "Client", "Environment", "Exploring", "Items", "Load", "OS", "ReportKit"]),
-    tests("HL7Tests", uses: ["Gateway", "HL7", "Records", "ServiceKit", "TimeZones"]),
+      uses: ["CallAnalysis", "Client", "Environment", "Exploring", "Items", "OS", "ReportKit"]),
+    tests("HL7Tests", uses: ["Gateway", "HL7", "Records", "Senders", "ServiceKit", "TimeZones"]),
     tests("ChartTests", uses: ["Client", "Environment", "HL7", "ImageKit", "Items", "Records", "Settings"]),
     tests(
-      "FHIRTests", uses: ["FHIRModel", "FHIRSearch", "Gateway", "Items", "ReportCodes", "Settings", "TimeZones"],
+      "FHIRTests", uses: ["FHIRModel", "FHIRSearch", "Items", "ReportCodes", "Senders", "Settings", "TimeZones"],
       resources: ["cases"]),
     tests("SampleDataTests", uses: ["Bytes", "Dates", "Items", "SampleData", "Settings"]),
     tests(
       "SupervisorTests",
       uses: [
         "Admin", "Client", "EmbeddedFiles", "Items", "Lifecycle", "OS", "Restoring", "ServiceKit", "Settings",
-        "Supervisor", "System", "Templates", "Topology", logging,
+        "Supervisor", "System", "Telemetry", "Templates", "Topology", logging,
       ]),
     tests("ArchiveTests", uses: ["Archive", "Bytes", "Catalog", "Environment", "Items", "Messages", "SimulatedDisk"]),
     tests("CatalogTests", uses: ["Bytes", "Catalog", "Environment", "Items", "Messages"]),

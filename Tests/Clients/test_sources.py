@@ -46,7 +46,7 @@ def test_folders_import_only_downwards():
             assert used <= {own, *allowed[own]}, file
 
 
-def test_operating_is_not_rebuilt_when_a_rule_of_the_chart_changes() -> None:
+def test_an_edit_in_a_large_target_does_not_rebuild_these() -> None:
     manifest = (SOURCES.parent / "Package.swift").read_text()
     declared = re.findall(r'target\(\s*(?:name: )?"(?:\w+/)?(\w+)",\s*(?:uses|dependencies): \[(.*?)\]', manifest, re.DOTALL)
     uses = {name: re.findall(r'"(\w+)"', listed) for name, listed in declared}
@@ -57,3 +57,5 @@ def test_operating_is_not_rebuilt_when_a_rule_of_the_chart_changes() -> None:
     assert "DepartmentKit" in below("Supervisor")
     for target in SOURCES.glob("Operating/*/"):
         assert below(target.name) & {"Records", "Board", "Gateway"} == set(), target.name
+    assert "Senders" in below("Drills") and "Records" not in below("Drills")
+    assert "ReportKit" in below("CallAnalysis") and "Load" not in below("CallAnalysis")

@@ -1,10 +1,10 @@
 import Environment
 import History
-import ReportKit
 import Testing
 
 @testable import Drills
 @testable import Load
+@testable import ReportKit
 
 /// A key is silent for 1.4 s from the start, and 1 s is allowed. Other programs crowd the machine.
 struct CauseTests {

@@ -4,6 +4,7 @@ import Testing
 
 @testable import Drills
 @testable import Load
+@testable import ReportKit
 
 /// A fault lasts from 5 s to 25 s of a load of 30 s. Three keys take ten writes a second each.
 struct LastingFaultTests {

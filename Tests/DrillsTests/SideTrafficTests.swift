@@ -1,6 +1,6 @@
 import Admin
-import Gateway
 import Items
+import Senders
 import Settings
 import Testing
 import Topology

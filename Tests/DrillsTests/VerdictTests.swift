@@ -6,6 +6,7 @@ import Testing
 
 @testable import Drills
 @testable import Load
+@testable import ReportKit
 @testable import Sink
 @testable import Topology
 

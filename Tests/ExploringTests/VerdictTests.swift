@@ -1,6 +1,5 @@
 import CallAnalysis
 import Items
-import Load
 import OS
 import ReportKit
 import Testing

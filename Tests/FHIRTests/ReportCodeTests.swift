@@ -1,7 +1,7 @@
 import ReportCodes
 import Testing
 
-@testable import Gateway
+@testable import Senders
 
 struct ReportCodeTests {
   private let table: CodeTable

@@ -4,6 +4,7 @@ import Testing
 
 @testable import Gateway
 @testable import Records
+@testable import Senders
 
 private func header(_ set: String = "") -> String { "MSH|^~\\&|A|B|C|D|20240304||ADT^A08|1|P|2.5||||||\(set)\r" }
 

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import Load
+@testable import ReportKit
 
 @Suite struct AssertionTests {
   private func result(_ text: String, in report: RunReport = ReportSamples.report()) throws -> AssertionResult {

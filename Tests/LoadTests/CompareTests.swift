@@ -1,4 +1,5 @@
 import Items
+import ReportKit
 import Testing
 
 @testable import Load

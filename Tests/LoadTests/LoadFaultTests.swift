@@ -1,6 +1,7 @@
 import Client
 import Environment
 import History
+import ReportKit
 import Synchronization
 import Testing
 

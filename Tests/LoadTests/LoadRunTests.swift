@@ -2,6 +2,7 @@ import Client
 import Environment
 import History
 import NIOCore
+import ReportKit
 import Synchronization
 import Testing
 

@@ -1,4 +1,5 @@
 import Environment
+import ReportKit
 import Testing
 
 @testable import Load

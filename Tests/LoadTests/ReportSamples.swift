@@ -1,4 +1,5 @@
 @testable import Load
+@testable import ReportKit
 
 /// Runs that were made up, for tests of what is made of a run.
 enum ReportSamples {

@@ -5,6 +5,7 @@ import TableKit
 import Testing
 
 @testable import Load
+@testable import ReportKit
 
 @Suite struct TailTests {
   private static let quick = [TimePart(.disk, at: "n1"): 1.0, TimePart(.network, at: "c1"): 0.5]
@@ -19,9 +20,7 @@ import Testing
     for _ in 0..<20 { profile.record(slow, latencyMs: slowMs) }
     change(&profile)
     let times = ReportSamples.times(slowMs / 4)
-    let operation = OperationReport(kind: "put", count: 1_000, errors: errors, latency: times, serviceTime: times)
-    let design = try #require(TableDesign(JSONValue(filled: TableRequests.simple("ttt"))))
-    return PatternTail(operation, profile, designs: [design])
+    return PatternTail(kind: "put", operations: 1_000, errors: errors, times, profile)
   }
 
   @Test func theHeaderIsReadAndThoseOfOthersAreNot() throws {
@@ -62,8 +61,7 @@ import Testing
     var profile = TailProfile()
     profile.record([TimePart(.network): 28], latencyMs: 28)
     let times = ReportSamples.times(7)
-    let operation = OperationReport(kind: "rare", count: 30, latency: times, serviceTime: times)
-    #expect(PatternTail(operation, profile, designs: []).finding() == nil)
+    #expect(PatternTail(kind: "rare", operations: 30, errors: 0, times, profile).finding() == nil)
   }
 
   @Test func aBacklogIsBlamedOnlyIfTheServiceIsQuick() throws {
@@ -74,16 +72,18 @@ import Testing
   @Test func cancellationsNameTheContendedItem() throws {
     var failure = WireFailure("TransactionCanceledException", effect: .none, isTransient: false)
     failure.reasons = ["None", "TransactionConflict"]
+    var refused = RefusedCalls()
     let tail = try pattern(Self.quick, errors: 500) { profile in
       for number in 0..<10 {
         let puts = ["booking", "venue"].map { #"{"Put":{"TableName":"ttt","Item":{"id":{"S":"\#($0)"}}}}"# }
         let call = WireCall("TransactWriteItems", body: Array(#"{"TransactItems":[\#(puts[0]),\#(puts[1])]}"#.utf8))
-        profile.keep(TailProfile.Refusal(call: call, failure: failure))
+        refused.keep(call, failure)
         profile.record(Self.quick, latencyMs: Double(number), failure: TimePart(after: failure))
       }
     }
     #expect(tail.finding() == PatternTail.Finding(cause: .locks, places: [], share: 0.5, isOfFailures: true))
-    #expect(tail.keys[.locks]?.key == "venue")
+    let design = try #require(TableDesign(JSONValue(filled: TableRequests.simple("ttt"))))
+    #expect(refused.keys(among: [design])[.locks]?.key == "venue")
   }
 
   @Test func aStallOfTheGeneratorIsNotTheServices() {

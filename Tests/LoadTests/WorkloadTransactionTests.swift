@@ -3,6 +3,7 @@ import Items
 import Testing
 
 @testable import Load
+@testable import ReportKit
 
 struct WorkloadTransactionTests {
   private let transfer = TransactionCall(kind: "transfer", id: 1, accounts: ["a0", "a1"])

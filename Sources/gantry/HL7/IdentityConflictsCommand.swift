@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Gateway
 internal import Losses
 internal import Records
+internal import Senders
 
 struct IdentityConflictsCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -4,6 +4,7 @@ internal import Glibc
 internal import Logging
 internal import Losses
 internal import Records
+internal import Senders
 internal import Serving
 internal import Settings
 internal import Telemetry

@@ -1,8 +1,8 @@
 internal import ArgumentParser
 internal import Bytes
-internal import Gateway
 internal import Items
 internal import ReportKit
+internal import Senders
 internal import Settings
 
 /// Where messages are sent.

@@ -1,7 +1,7 @@
 internal import ArgumentParser
-internal import Gateway
 internal import HL7
 internal import Logging
+internal import Senders
 internal import ServiceKit
 internal import Settings
 internal import TimeZones

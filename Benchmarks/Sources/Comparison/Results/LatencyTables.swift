@@ -1,4 +1,5 @@
 internal import Load
+internal import ReportKit
 
 /// The tables of ``Latencies``, in Markdown.
 enum LatencyTables {

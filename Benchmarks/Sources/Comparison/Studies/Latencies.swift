@@ -1,5 +1,6 @@
 internal import Environment
 internal import Load
+internal import ReportKit
 
 /// Latencies of the usual operations in an open loop, at shares of each operation's own peak.
 struct Latencies {

@@ -1,4 +1,5 @@
 internal import Load
+internal import ReportKit
 
 /// An error as the load generator counts it.
 struct ErrorType: Sendable, Equatable {

@@ -2,6 +2,7 @@ internal import HL7
 internal import Items
 internal import OS
 internal import Records
+internal import Senders
 
 /// The MDM message that files or withdraws a scanned consent form.
 package struct ConsentMessage {

@@ -5,6 +5,7 @@ internal import Logging
 internal import NIOCore
 internal import NIOPosix
 package import Records
+internal import Senders
 internal import Settings
 internal import Synchronization
 internal import TLS
@@ -145,7 +146,7 @@ package final class GatewayServer: Sendable {
 
   private func flagEarlierReports() async throws {
     while true {
-      while !isReady { try await TaskTimer.sleep(for: GatewayLimits.reconnectDelay) }
+      while !isReady { try await TaskTimer.sleep(for: GatewayLimits.retryDelay) }
       do {
         let count = try await EarlierReports.flag(in: table)
         if count > 0 {
@@ -172,7 +173,7 @@ package final class GatewayServer: Sendable {
         reachesTable.store(false, ordering: .relaxed)
         desk.noteWaiting("\(error)")
       }
-      try await TaskTimer.sleep(for: isReady ? GatewayLimits.lookInterval : GatewayLimits.reconnectDelay)
+      try await TaskTimer.sleep(for: isReady ? GatewayLimits.lookInterval : GatewayLimits.retryDelay)
     }
   }
 }

@@ -1,5 +1,4 @@
 public import Items
-internal import Load
 internal import ReportKit
 
 extension ApplicationReport {

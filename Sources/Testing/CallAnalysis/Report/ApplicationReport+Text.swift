@@ -1,5 +1,4 @@
 internal import Bytes
-internal import Load
 internal import ReportKit
 
 extension ApplicationReport {

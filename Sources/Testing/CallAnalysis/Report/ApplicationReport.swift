@@ -1,4 +1,4 @@
-public import Load
+public import ReportKit
 
 /// What an ``ApplicationEndpoint`` saw. Every attempt is a call.
 public struct ApplicationReport: Sendable, Equatable {

@@ -1,4 +1,4 @@
-internal import Load
+internal import ReportKit
 
 /// Counts, times and units of all calls.
 struct CallTally {

@@ -1,4 +1,4 @@
-internal import Load
+internal import ReportKit
 
 /// How well the application's reads and writes were served. An operation is one call with all its retries.
 package struct ServiceLevel: Sendable, Equatable {

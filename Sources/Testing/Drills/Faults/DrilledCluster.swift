@@ -1,9 +1,9 @@
 internal import Admin
-internal import Gateway
 internal import Glibc
 internal import Items
 internal import Lifecycle
 internal import OS
+internal import Settings
 internal import Supervisor
 internal import Topology
 
@@ -123,7 +123,6 @@ struct DrilledCluster: Sendable {
         "the cluster is broken before the drill begins: \(faults). Repair it first (gantry cluster heal, clock, disk, "
           + "resume-replication)")
     }
-    // Coordinators of an earlier release know no rules.
     guard !isOwn, let rules: [ErrorRuleState] = try? await ErrorCommands(folder).list() else { return }
     guard !rules.contains(where: \.isActive) else {
       throw DrillError("errors are injected before the drill begins; end them with: \(folder.command("errors heal"))")
@@ -133,7 +132,11 @@ struct DrilledCluster: Sendable {
   /// The table that the gateway writes to. Nil without a gateway.
   func gatewayTable(_ view: ClusterView) throws -> String? {
     guard let gateway = view.processes.first(where: { $0.address == view.gateway }) else { return nil }
-    return try GatewaySettings(path: folder.settingsPath(of: gateway.name)).table
+    let path: String = folder.settingsPath(of: gateway.name)
+    guard let table = try SettingsValue.parse(TextFile.read(path), file: path)?["table"]?.text else {
+      throw SettingsError(file: path, "it names no table; start the cluster again")
+    }
+    return table
   }
 
   /// The topology that the cluster was started with, as `cluster.json` tells it; nil where that tells none.

@@ -1,5 +1,6 @@
 internal import History
 internal import Load
+internal import ReportKit
 
 /// Says what it means that ``Judge`` found an expectation missed. Pure.
 struct MissJudge {

@@ -1,8 +1,8 @@
 internal import Admin
 internal import Client
-internal import Gateway
 internal import ImageKit
 internal import ObjectStores
+internal import Senders
 internal import Supervisor
 internal import Topology
 

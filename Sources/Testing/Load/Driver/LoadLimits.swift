@@ -33,8 +33,6 @@ public enum LoadLimits {
   /// Operations a second.
   public static let rateMax = 10_000_000.0
   public static let retriesMax = 100
-  /// Longer times are counted as that long.
-  static let latencyNanosecondsMax: UInt64 = 3_600 * 1_000_000_000
   /// How much before an operation is due its loop wakes at most; never more than a quarter of the time until then.
   static let wakeLeadNanosecondsMax: UInt64 = 50_000
   /// How often deadlines are looked at.

@@ -1,9 +1,9 @@
 internal import Items
+internal import ReportKit
 
 /// The histograms of one part of a load. Percentiles cannot be added up, but these can.
 struct RunHistograms: Sendable, Equatable, Decodable {
-  /// Microseconds and their count, in turn.
-  typealias Counts = [Int]
+  typealias Counts = Times.Counts
 
   struct Kind: Sendable, Equatable, Decodable {
     let succeeded: Counts

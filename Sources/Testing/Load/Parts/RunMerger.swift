@@ -1,5 +1,6 @@
 internal import Dates
 internal import Environment
+internal import ReportKit
 
 /// Makes one report of the reports of all parts of a load. Pure.
 package struct RunMerger {

@@ -1,4 +1,4 @@
-internal import ReportKit
+public import ReportKit
 
 /// What a load was, and what it measured. Times are in milliseconds; latencies of an open loop count from the intended
 /// start of an operation.
@@ -140,31 +140,6 @@ extension OperationReport {
       unsent > 0 ? "\(unsent) were never sent" : nil,
     ]
     return parts.compactMap(\.self).joined(separator: ", ")
-  }
-}
-
-/// A distribution of times in milliseconds.
-public struct LatencySummary: Sendable, Equatable, Decodable {
-  public var count = 0
-  public var meanMs = 0.0
-  public var p50Ms = 0.0
-  public var p90Ms = 0.0
-  public var p95Ms = 0.0
-  public var p99Ms = 0.0
-  public var p999Ms = 0.0
-  public var maxMs = 0.0
-  /// The curve: from 0 to 1, rising.
-  public var percentiles: [Percentile] = []
-}
-
-public struct Percentile: Sendable, Equatable, Decodable {
-  /// Of 1: 0.999.
-  public var quantile: Double
-  public var valueMs: Double
-
-  package init(quantile: Double, valueMs: Double) {
-    self.quantile = quantile
-    self.valueMs = valueMs
   }
 }
 

@@ -1,4 +1,5 @@
 internal import Items
+internal import ReportKit
 internal import Synchronization
 internal import TableKit
 
@@ -34,7 +35,8 @@ public final class WorkloadRun: Sendable {
   public func run(_ events: LoadEvents = LoadEvents()) throws(LoadError) -> RunReport {
     let before = MachineTime.now
     var report: RunReport = try run.run(events)
-    report.tail?.machineShare = MachineTime.now.busyShare(since: before)
+    let share: Double? = MachineTime.now.busyShare(since: before)
+    if let share, share > LoadLimits.busyShare { report.tail?.busyShare = share }
     report.settings.overrides = plan.workload.overrides
     report.assertions = plan.workload.ownAssertions(in: report)
     report.cost = CostEstimate(

@@ -1,4 +1,6 @@
 internal import Environment
+internal import ReportKit
+internal import TableKit
 
 /// Chooses the operations of one loop that are timed, and adds up where each spends its time.
 struct TailRecorder {
@@ -8,6 +10,7 @@ struct TailRecorder {
 
   /// By kind.
   private(set) var profiles: [TailProfile]
+  private(set) var refused: [RefusedCalls]
   private(set) var cluster = ClusterWatch()
   /// Whether an answer has told of its time.
   private(set) var isGantry = false
@@ -24,6 +27,7 @@ struct TailRecorder {
 
   init(kinds: Int, threads: Int) {
     profiles = Array(repeating: TailProfile(), count: kinds)
+    refused = Array(repeating: RefusedCalls(), count: kinds)
     dueAt = Array(repeating: .zero, count: kinds)
     self.threads = Double(threads)
   }
@@ -55,7 +59,9 @@ struct TailRecorder {
       isGantry = true
       cluster.see(timing, atSeconds: now.since(start).milliseconds / 1_000)
     }
-    timed[client.number]?.addAttempt(ms: now.since(client.sent).milliseconds, timing: timing, failure: answer.failure)
+    timed[client.number]?.addAttempt(
+      ms: now.since(client.sent).milliseconds, timing: timing, failure: answer.failure.map(TimePart.init(after:)),
+      isTransient: answer.failure?.isTransient == true)
     if let refusal = answer.failure, TimePart(after: refusal).cause != .retries { keep(refusal, client) }
   }
 
@@ -93,6 +99,22 @@ struct TailRecorder {
 
   private mutating func keep(_ failure: WireFailure, _ client: DriverClient) {
     guard let operation = client.operation, operation.run?.isAtMadeUpCall ?? true else { return }
-    profiles[operation.kind].keep(TailProfile.Refusal(call: operation.call, failure: failure))
+    refused[operation.kind].keep(operation.call, failure)
+  }
+}
+
+extension TailReport {
+  /// Nil if no operation was timed.
+  init?(_ report: RunReport, _ recorders: [TailRecorder], designs: [TableDesign]) {
+    let patterns: [PatternTail] = report.operations.enumerated().map { kind, operation in
+      let profile = recorders.reduce(into: TailProfile()) { $0.add($1.profiles[kind]) }
+      let refused = recorders.reduce(into: RefusedCalls()) { $0.add($1.refused[kind]) }
+      var pattern = PatternTail(
+        kind: operation.kind, operations: operation.count, errors: operation.errors, operation.latency, profile)
+      pattern.keys = refused.keys(among: designs).mapValues { PatternTail.Key(text: $0.description, json: $0.json) }
+      return pattern
+    }
+    let isOfGantry: Bool = recorders.contains(where: \.isGantry)
+    self.init(patterns: patterns, events: recorders.flatMap(\.cluster.events), isOfGantry: isOfGantry)
   }
 }

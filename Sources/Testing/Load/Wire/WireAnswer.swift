@@ -1,4 +1,5 @@
 public import NIOCore
+internal import ReportKit
 
 /// What came back for a call.
 public struct WireAnswer {
@@ -49,8 +50,6 @@ public struct WireFailure: Error, Sendable, Equatable {
     self.isTransient = isTransient
   }
 
-  public static let conditionFailedType = "ConditionalCheckFailedException"
-
   /// No answer within the time allowed.
   public static let timeout = WireFailure("timeout", effect: .unknown, isTransient: true)
   /// The service says that it did the call, and answers with what is no answer to it. A client takes such an answer, or
@@ -60,4 +59,16 @@ public struct WireFailure: Error, Sendable, Equatable {
   public static let connection = WireFailure("connection", effect: .unknown, isTransient: true)
   /// No endpoint took the connection, so that nothing was sent.
   public static let noConnection = WireFailure("connection", effect: .none, isTransient: true)
+  /// A batch that came back with some of its items.
+  static let unprocessed = WireFailure(TimePart.unprocessedCode, effect: .none, isTransient: false)
+}
+
+extension ItemRefusals {
+  init?(_ failure: WireFailure) { self.init(error: failure.type, reasons: failure.reasons) }
+}
+
+extension TimePart {
+  init(after failure: WireFailure) {
+    self.init(afterError: failure.type, reasons: failure.reasons, throttlingReason: failure.throttlingReason)
+  }
 }

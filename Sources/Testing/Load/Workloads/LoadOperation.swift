@@ -1,4 +1,5 @@
 public import History
+internal import ReportKit
 
 /// One request, ready to be sent.
 public struct WireCall: Sendable, Equatable {

@@ -1,12 +1,13 @@
 internal import Admin
 internal import Client
-internal import Gateway
+internal import Items
 internal import PostgreSQL
-internal import Records
+internal import Senders
 internal import Sink
 internal import Synchronization
+internal import Tables
 
-/// Whether each message of a drill was applied exactly once.
+/// Whether each message of a drill was applied exactly once. It reads the items as any other application does.
 struct MessageFinding: Sendable {
   /// What messages have made of one patient.
   private struct Effects {
@@ -16,20 +17,16 @@ struct MessageFinding: Sendable {
     var attributes: [String: [String]] = [:]
 
     /// Amounts are equal with and without zeros at their end.
-    func agrees(with found: [String: [String]]?, in compared: [any NamedAttribute]) -> Bool {
-      compared.map(\.name).allSatisfy { name in
+    func agrees(with found: [String: [String]]?, in compared: [String]) -> Bool {
+      compared.allSatisfy { name in
         attributes[name, default: []].elementsEqual(found?[name] ?? []) { $0 == $1 || Double($0) ?? .nan == Double($1) }
       }
     }
   }
 
-  private static let encounter: [any NamedAttribute] = [
-    Encounter.schema.visitNumber, Encounter.schema.encounterStatus, Encounter.schema.location,
-  ]
-  private static let report: [any NamedAttribute] = [
-    Report.schema.reportStatus, Report.schema.findingsText, Report.schema.impressionText,
-  ]
-  private static let bill: [any NamedAttribute] = [Charge.schema.chargeAmount, Charge.schema.paymentStatus]
+  private static let encounter: [String] = ["visitNumber", "encounterStatus", "location"]
+  private static let report: [String] = ["reportStatus", "findingsText", "impressionText"]
+  private static let bill: [String] = ["chargeAmount", "paymentStatus"]
 
   let counts: MessageTraffic.Counts
   var violations: [String] = []
@@ -53,7 +50,7 @@ struct MessageFinding: Sendable {
       let target: PostgresTarget = try PostgresTarget(mirror.postgres)
       // A mirror that does not catch up shows in the comparison.
       _ = try await MirrorWait.run(target, table: mirror.table, timeoutMs: Int(Clocks.seconds(limit) * 1_000))
-      let items: [String: Effects] = try await effects(in: RecordTable(mirror.table, client))
+      let items: [String: Effects] = try await effects(in: TableClient(mirror.table, client))
       finding.compare(expected, items, try await MirroredPatients.read(target))
     } catch {
       finding.violations.append("the results cannot be read: \(error)")
@@ -62,19 +59,26 @@ struct MessageFinding: Sendable {
   }
 
   /// By record number.
-  private static func effects(in table: RecordTable) async throws -> [String: Effects] {
+  private static func effects(in table: TableClient) async throws -> [String: Effects] {
     var numbers: [String: String] = [:]
     var effects: [String: Effects] = [:]
-    try await table.forEach(in: nil) { item in
-      let kind = item.common.entityType.flatMap(ChartKind.init(rawValue:))
-      let patient = Patient(item)
-      guard let id = patient.patientId, kind != .version else { return }
-      if let number = patient.mrn { numbers[number] = id }
-      effects[id, default: Effects()].messages += patient.messageCount
-      for attribute in encounter + report + bill {
-        if let value = item.printed(attribute) { effects[id]?.attributes[attribute.name, default: []].append(value) }
+    func add(_ item: AttributeMap) {
+      let kind: String? = item.string(named: "entityType")
+      guard let id = item.string(named: "patientId"), kind != "VERSION" else { return }
+      if let number = item.string(named: "mrn") { numbers[number] = id }
+      effects[id, default: Effects()].messages += item.number(named: "messageCount")?.integer ?? 0
+      for name in encounter + report + bill {
+        guard let value = item.number(named: name)?.description ?? item.string(named: name) else { continue }
+        effects[id]?.attributes[name, default: []].append(value)
       }
-      if kind == .order { effects[id]?.statuses += Order(item).statusHistory.compactMap(\.status) }
+      guard kind == "ORDER", case .list(let steps)? = item[named: "statusHistory"] else { return }
+      for case .map(let step) in steps {
+        if let status = step.string(named: "status") { effects[id]?.statuses.append(status) }
+      }
+    }
+    try await table.forEachPage(.scan) { items in
+      items.forEach(add)
+      return true
     }
     return numbers.compactMapValues { effects[$0] }
   }
@@ -85,7 +89,7 @@ struct MessageFinding: Sendable {
     let checks: [(String, (String, Effects) -> Bool)] = [
       ("the count of applied messages", { items[$0]?.messages == $1.messages }),
       ("the order's history", { items[$0]?.statuses == $1.statuses }),
-      ("the order in PostgreSQL", { rows[$0]?[Order.name(\.orderStatus)] ?? [] == Array($1.statuses.suffix(1)) }),
+      ("the order in PostgreSQL", { rows[$0]?["orderStatus"] ?? [] == Array($1.statuses.suffix(1)) }),
       ("the patient in PostgreSQL", { number, _ in rows[number] != nil }),
       ("the encounter", { $1.agrees(with: items[$0]?.attributes, in: Self.encounter) }),
       ("the report", { $1.agrees(with: items[$0]?.attributes, in: Self.report) }),

@@ -2,8 +2,8 @@ internal import Admin
 internal import Client
 internal import DepartmentKit
 internal import Environment
-internal import Gateway
 internal import HL7
+internal import Senders
 internal import Settings
 internal import Synchronization
 

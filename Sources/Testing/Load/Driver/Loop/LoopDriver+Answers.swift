@@ -1,5 +1,6 @@
 internal import Environment
 internal import NIOCore
+internal import ReportKit
 
 extension LoopDriver {
   func answered(_ client: Int, _ answer: borrowing WireAnswer) {
@@ -22,7 +23,7 @@ extension LoopDriver {
   }
 
   private func failed(_ client: Int, _ failure: WireFailure, _ now: Instant) {
-    if failure.type == WireFailure.conditionFailedType, clients[client].call.mayFailCondition {
+    if failure.type == ItemRefusals.conditionFailedType, clients[client].call.mayFailCondition {
       finish(client, .foreseen(failure.type), now)
     } else if let cancellation: String = clients[client].call.transaction?.cancellation(failure) {
       finish(client, .foreseen(cancellation), now)

@@ -1,6 +1,7 @@
 internal import Environment
 internal import History
 internal import NIOCore
+internal import ReportKit
 
 extension LoopDriver {
   /// Writes down what an attempt asked and was told. Each attempt is a call of its own: one of unknown outcome may still
@@ -23,7 +24,7 @@ extension LoopDriver {
     of operation: HistoryOperation, _ answer: borrowing WireAnswer
   ) -> (outcome: HistoryOutcome, output: HistoryOutput)? {
     if let failure = answer.failure {
-      if case .putIf = operation, failure.type == WireFailure.conditionFailedType { return (.ok, .applied(false)) }
+      if case .putIf = operation, failure.type == ItemRefusals.conditionFailedType { return (.ok, .applied(false)) }
       return (failure.effect == .none || operation == .get ? .fail : .unknown, .none)
     }
     let output = try? RegisterRequests.output(of: operation, answer: Array(answer.body.readableBytesView))

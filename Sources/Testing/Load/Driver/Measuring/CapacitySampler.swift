@@ -1,5 +1,6 @@
 internal import Items
 internal import NIOCore
+internal import ReportKit
 
 /// Counts the billed requests of one loop, and chooses those that ask for their consumed capacity.
 ///
@@ -29,7 +30,7 @@ struct CapacitySampler {
     let place = client.step * begun.count + kind
     while calls.count <= place { calls.append(BilledCalls()) }
     if let failure: WireFailure = answer.failure {
-      if failure.type == WireFailure.conditionFailedType { calls[place].failedConditions += 1 }
+      if failure.type == ItemRefusals.conditionFailedType { calls[place].failedConditions += 1 }
       if !failure.reasons.isEmpty, ItemRefusals(failure) != nil { calls[place].cancelled += 1 }
       return 0
     }

@@ -1,4 +1,5 @@
 internal import History
+internal import ReportKit
 
 /// What was answered in some time, and how long it took.
 struct Tally: Sendable {

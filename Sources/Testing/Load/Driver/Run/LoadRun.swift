@@ -3,6 +3,7 @@ public import History
 internal import NIOCore
 internal import NIOPosix
 internal import OS
+internal import ReportKit
 internal import Synchronization
 internal import System
 internal import TableKit

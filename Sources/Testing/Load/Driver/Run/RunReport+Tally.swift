@@ -1,4 +1,5 @@
 internal import Environment
+internal import ReportKit
 
 extension SecondRecorder {
   /// - Parameters:

@@ -1,3 +1,5 @@
+internal import ReportKit
+
 /// One kind of operation in one of two compared runs.
 struct ComparedRun {
   let operation: OperationReport

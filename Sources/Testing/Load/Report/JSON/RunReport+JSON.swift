@@ -1,4 +1,5 @@
 internal import Items
+internal import ReportKit
 
 /// The JSON form of a report, which `--json` writes and `compare` reads. Names end in their unit; times are
 /// milliseconds.

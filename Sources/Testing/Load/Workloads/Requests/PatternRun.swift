@@ -1,4 +1,5 @@
 internal import Items
+internal import ReportKit
 
 /// One operation of a pattern. It takes each answer, and says what follows.
 struct PatternRun: Equatable {
@@ -82,7 +83,7 @@ struct PatternRun: Equatable {
     let codes = responses.compactMap { $0["Error"]?["Code"]?.text }
     guard let code = codes.first(where: { ItemRefusals(code: $0) == nil }) ?? codes.first else { return nil }
     // A later step counts on the places in the answer.
-    if codes.allSatisfy(WireFailure.throttlingCodes.contains), !steps[step].isUsed {
+    if codes.allSatisfy(TimePart.throttlingCodes.contains), !steps[step].isUsed {
       let statements = zip(JSONValue(filled: call.body)["Statements"]?.elements ?? [], responses)
       return resend(["Statements": .array(statements.filter { $1["Error"] != nil }.map(\.0))])
     }

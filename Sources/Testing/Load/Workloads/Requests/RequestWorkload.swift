@@ -1,5 +1,6 @@
 internal import Environment
 internal import Items
+internal import ReportKit
 
 /// A workload of the user's own requests.
 package struct RequestWorkload: Sendable, Equatable {

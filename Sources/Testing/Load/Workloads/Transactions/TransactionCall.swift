@@ -1,3 +1,5 @@
+internal import ReportKit
+
 /// What the driver needs to know about a request that is a transaction.
 package struct TransactionCall: Sendable, Equatable {
   /// The name of its kind of operation.
@@ -20,7 +22,6 @@ package struct TransactionCall: Sendable, Equatable {
 }
 
 extension WireFailure {
-  static let conflictReason: String = "TransactionConflict"
   /// An earlier attempt with the same token is not decided yet.
   static let inProgress: WireFailure = WireFailure(
     "TransactionInProgressException", effect: .unknown, isTransient: true)

@@ -1,4 +1,5 @@
 public import History
+internal import ReportKit
 
 /// One transaction of a load over all its attempts. Repeats have the same token, so they count as one transaction.
 public struct TransactionTrace: Sendable, Equatable {
@@ -21,10 +22,10 @@ public struct TransactionTrace: Sendable, Equatable {
     if failure.effect == .unknown && call.total == nil { wasInterrupted = true }
     record.returned = time
     record.outcome = wasInterrupted ? .unknown : .aborted
-    conflicts = zip(call.accounts, failure.reasons).filter { $1 == WireFailure.conflictReason }.map(\.0)
+    conflicts = zip(call.accounts, failure.reasons).filter { $1 == ItemRefusals.conflictReason }.map(\.0)
     // A read may give up before it has looked at every item.
     guard call.total == nil else { return }
-    unlocked = zip(call.accounts, failure.reasons).filter { $1 != WireFailure.conflictReason }.map(\.0)
+    unlocked = zip(call.accounts, failure.reasons).filter { $1 != ItemRefusals.conflictReason }.map(\.0)
   }
 
   /// Takes an answer of status 200. Returns a failure if no correct service gives it.

@@ -2,9 +2,9 @@ internal import Admin
 internal import Client
 internal import DepartmentKit
 internal import FHIRKit
-internal import Gateway
 internal import OS
 internal import ObjectStores
+internal import Senders
 
 /// Follows the exams of ``StudyTraffic`` to their reports, PDFs and codes, and corrects half of the reports.
 actor JourneyTraffic: SideTraffic {

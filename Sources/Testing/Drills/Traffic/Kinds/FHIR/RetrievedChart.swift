@@ -1,6 +1,6 @@
-internal import Gateway
 internal import Items
 internal import OS
+internal import Senders
 
 /// What FHIR searches find for one record number.
 struct RetrievedChart: Sendable {

@@ -1,11 +1,11 @@
 internal import Admin
 internal import Client
-internal import Gateway
 internal import ImageKit
 internal import Items
 internal import OS
 internal import ObjectStores
 internal import PostgreSQL
+internal import Senders
 
 /// A store that takes small numbered writes. Those that it still has after a restore tell where its backup ends.
 protocol MarkedStore: Sendable {

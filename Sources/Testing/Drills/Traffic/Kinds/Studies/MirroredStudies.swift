@@ -1,6 +1,6 @@
-internal import Gateway
 internal import OS
 internal import PostgreSQL
+internal import Senders
 
 /// The rows that a drill's exams leave in PostgreSQL. Views remove doubles, so the tables below them are read.
 enum MirroredStudies: String, CaseIterable {

@@ -1,8 +1,8 @@
 internal import Client
-internal import Gateway
 internal import ImageKit
 internal import Items
 internal import ObjectStores
+internal import Senders
 
 /// What DICOMweb gives back of one exam.
 struct RetrievedStudy: Sendable {

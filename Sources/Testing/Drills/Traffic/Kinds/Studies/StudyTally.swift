@@ -1,4 +1,4 @@
-internal import Gateway
+internal import Senders
 
 /// What a drill's scanners have sent, and what was found.
 struct StudyTally: Sendable {

@@ -2,10 +2,10 @@ internal import Admin
 internal import Client
 internal import DepartmentKit
 internal import Environment
-internal import Gateway
 internal import ImageKit
 internal import OS
 internal import ObjectStores
+internal import Senders
 internal import Settings
 
 /// Exams of a synthetic day: an order, its study, and the message that bills it.

@@ -1,5 +1,6 @@
 internal import Items
 internal import PartiQL
+internal import ReportKit
 internal import Settings
 
 extension AccessPattern {

@@ -52,9 +52,8 @@ package struct ObservedTail {
       isOfGantry = true
       cluster.see(timing, atSeconds: end)
     }
-    var failure = attempt.failure.map { WireFailure($0.type, effect: .unknown, isTransient: true) }
-    failure?.reasons = attempt.failure?.reasons ?? []
-    operation.time.addAttempt(ms: (end - start) * 1_000, timing: timing, failure: failure)
+    let failure = attempt.failure.map { TimePart(afterError: $0.type, reasons: $0.reasons) }
+    operation.time.addAttempt(ms: (end - start) * 1_000, timing: timing, failure: failure, isTransient: true)
     operation.toSeconds = end
     guard failure != nil, let key = attempt.operation, open.count < Self.openMax else { return close(operation) }
     open[key] = operation
@@ -67,10 +66,7 @@ package struct ObservedTail {
     var all = self
     for operation in open.values { all.close(operation) }
     let patterns = all.kinds.sorted { $0.key < $1.key }.map { name, kind in
-      let latency = kind.times.summary
-      let report = OperationReport(
-        kind: name, count: kind.times.count, errors: kind.errors, latency: latency, serviceTime: latency)
-      return PatternTail(report, kind.profile, designs: [])
+      PatternTail(kind: name, operations: kind.times.count, errors: kind.errors, kind.times.summary, kind.profile)
     }
     var events = cluster.events
     for index in events.indices { events[index].atSeconds -= origin }

@@ -1,5 +1,5 @@
 /// What an operation can spend time on. The raw values are in reports, and in the header of a Gantry cluster.
-enum TailCause: String, CaseIterable, Sendable {
+package enum TailCause: String, CaseIterable, Sendable {
   case generator
   /// Waiting for a connection or a key that earlier operations hold. Their cause is the real one.
   case backlog
@@ -11,37 +11,34 @@ enum TailCause: String, CaseIterable, Sendable {
 }
 
 /// A cause, and where it applies.
-struct TimePart: Hashable, Sendable {
-  let cause: TailCause
+package struct TimePart: Hashable, Sendable {
+  package let cause: TailCause
   /// A process, or the type of an error. Empty if there is none.
   let place: String
 
-  init(_ cause: TailCause, at place: String = "") {
+  package init(_ cause: TailCause, at place: String = "") {
     self.cause = cause
     self.place = place
   }
 
   /// What the time after a failed attempt is spent on.
-  init(after failure: WireFailure) {
-    if failure.isThrottling {
-      self.init(.throttling, at: failure.throttlingReason ?? failure.type)
-    } else if ItemRefusals(failure)?.contains(.conflict) == true {
+  ///
+  /// - Parameter reasons: of a cancelled transaction, the code for each of its items.
+  package init(afterError type: String, reasons: [String] = [], throttlingReason: String? = nil) {
+    if ([type] + reasons).contains(where: Self.throttlingCodes.contains) {
+      self.init(.throttling, at: throttlingReason ?? type)
+    } else if ItemRefusals(error: type, reasons: reasons)?.contains(.conflict) == true {
       self.init(.locks)
     } else {
-      self.init(.retries, at: failure.type)
+      self.init(.retries, at: type)
     }
   }
-}
 
-extension WireFailure {
+  /// Stands for the error of a batch that came back with some of its items.
+  package static let unprocessedCode = "unprocessed"
   /// Of errors, and of the items in a transaction or batch.
-  static let throttlingCodes: Set = [
+  package static let throttlingCodes: Set = [
     "ThrottlingException", "ProvisionedThroughputExceededException", "RequestLimitExceeded", "ThrottlingError",
-    "ProvisionedThroughputExceeded", unprocessed.type,
+    "ProvisionedThroughputExceeded", unprocessedCode,
   ]
-
-  /// A batch that came back with some of its items.
-  static let unprocessed = WireFailure("unprocessed", effect: .none, isTransient: false)
-
-  var isThrottling: Bool { ([type] + reasons).contains(where: Self.throttlingCodes.contains) }
 }

@@ -1,5 +1,5 @@
 /// What a Gantry cluster tells of one request in the header `Server-Timing`.
-struct ServerTiming: Equatable {
+package struct ServerTiming: Equatable {
   private(set) var coordinator = ""
   /// From the request's arrival to its answer.
   private(set) var totalMs = 0.0
@@ -20,7 +20,7 @@ struct ServerTiming: Equatable {
   private static let placeBytesMax = 64
 
   /// Nil for the header of another service. Entries of later releases are passed over.
-  init?(_ header: String) {
+  package init?(_ header: String) {
     // Bytes, because characters would cost more than the request itself.
     let bytes = Array(header.utf8)
     guard bytes.starts(with: "gantry;".utf8) else { return nil }

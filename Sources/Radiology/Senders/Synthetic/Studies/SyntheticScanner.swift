@@ -59,7 +59,7 @@ package final class SyntheticScanner: Sendable {
           if attempt == 1 || error is Refusal { trouble("\(error)") }
           if error is Refusal { break }
         }
-        try await TaskTimer.sleep(for: GatewayLimits.studyRetryDelay)
+        try await TaskTimer.sleep(for: SenderLimits.studyRetryDelay)
       }
     }
   }

@@ -19,7 +19,7 @@ package struct SyntheticMessage: Sendable {
 }
 
 /// One made-up patient's way through the department. Seed and number decide every byte.
-struct SyntheticVisit {
+package struct SyntheticVisit {
   typealias Person = (name: String, born: String, sex: String)
 
   /// Visit n begins n minutes after 1970.
@@ -162,7 +162,7 @@ struct SyntheticVisit {
     timeMs += 1_000 * Int(90 + random.below(180))
   }
 
-  static func segment(_ name: String, _ fields: [Int: String]) -> String {
+  package static func segment(_ name: String, _ fields: [Int: String]) -> String {
     (0...(fields.keys.max() ?? 0)).map { $0 == 0 ? name : fields[$0] ?? "" }.joined(separator: "|")
   }
 }

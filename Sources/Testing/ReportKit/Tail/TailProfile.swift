@@ -2,7 +2,7 @@ internal import Glibc
 
 /// Where the timed operations of one pattern spent their time. It keeps sums by latency, so its size is bounded, and the
 /// slowest hundredth can be chosen when the run has ended.
-struct TailProfile: Sendable {
+package struct TailProfile: Sendable {
   struct Sums: Sendable {
     var operations = 0
     var ms: [TimePart: Double] = [:]
@@ -13,39 +13,24 @@ struct TailProfile: Sendable {
     }
   }
 
-  /// A request that met a lock or was throttled. It holds nothing of an answer.
-  struct Refusal: Sendable {
-    let call: WireCall
-    let failure: WireFailure
-  }
-
   /// The steps between a latency and its double.
   private static let stepsPerDoubling = 16.0
-  private static let refusalsMax = 300
-  private static let refusalBytesMax = 2 << 20
 
   private var steps: [Int: Sums] = [:]
   /// How often each cause made an operation fail.
   private(set) var failures: [TimePart: Int] = [:]
-  private(set) var refusals: [Refusal] = []
-  private var refusalBytes = 0
 
-  mutating func record(_ parts: [TimePart: Double], latencyMs: Double, failure: TimePart? = nil) {
+  package init() {}
+
+  package mutating func record(_ parts: [TimePart: Double], latencyMs: Double, failure: TimePart? = nil) {
     let step = Int((log2(max(latencyMs, 0.001)) * Self.stepsPerDoubling).rounded(.down))
     steps[step, default: Sums()].add(Sums(operations: 1, ms: parts))
     if let failure { failures[failure, default: 0] += 1 }
   }
 
-  mutating func keep(_ refusal: Refusal) {
-    guard refusals.count < Self.refusalsMax, refusalBytes < Self.refusalBytesMax else { return }
-    refusals.append(refusal)
-    refusalBytes += refusal.call.body.count
-  }
-
-  mutating func add(_ other: TailProfile) {
+  package mutating func add(_ other: TailProfile) {
     for (step, sums) in other.steps { steps[step, default: Sums()].add(sums) }
     failures.merge(other.failures, uniquingKeysWith: +)
-    refusals += other.refusals
   }
 
   /// The slowest hundredth, and at least one operation if any was timed.

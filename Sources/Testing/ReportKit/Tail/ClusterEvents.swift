@@ -1,5 +1,5 @@
 /// Something that happened in a cluster while a load ran.
-struct ClusterEvent: Sendable, Equatable {
+package struct ClusterEvent: Sendable, Equatable {
   enum Kind: String, CaseIterable {
     case election, split, merge
   }
@@ -13,7 +13,7 @@ struct ClusterEvent: Sendable, Equatable {
 }
 
 /// Notices elections, splits and merges in the timings of answers.
-struct ClusterWatch {
+package struct ClusterWatch {
   private struct View {
     var terms: [Int: Int] = [:]
     var shardCount: Int?
@@ -21,13 +21,15 @@ struct ClusterWatch {
 
   private static let eventsMax = 1_000
 
-  private(set) var events: [ClusterEvent] = []
+  package private(set) var events: [ClusterEvent] = []
   /// By coordinator, because each region numbers its own shards.
   private var views: [String: View] = [:]
   /// When each node was last seen merging.
   private var mergeSeconds: [String: Double] = [:]
 
-  mutating func see(_ timing: ServerTiming, atSeconds: Double) {
+  package init() {}
+
+  package mutating func see(_ timing: ServerTiming, atSeconds: Double) {
     guard events.count < Self.eventsMax else { return }
     func note(_ kind: ClusterEvent.Kind, _ identity: String, _ text: String) {
       events.append(ClusterEvent(atSeconds: atSeconds, kind: kind, identity: identity, text: text))

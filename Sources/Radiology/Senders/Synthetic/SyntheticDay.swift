@@ -40,7 +40,7 @@ package struct SyntheticDay: Sequence, IteratorProtocol, Sendable {
     seed: UInt32, hasForms: Bool, to client: MLLPClient, scanner: SyntheticScanner?, trouble: @Sendable (String) -> Void
   ) async throws {
     let (studies, queue) = AsyncStream<SyntheticStudy>.makeStream(
-      bufferingPolicy: .bufferingNewest(GatewayLimits.deferredStudiesMax))
+      bufferingPolicy: .bufferingNewest(SenderLimits.deferredStudiesMax))
     async let _ = scanner?.play(studies, trouble: trouble)
     let startMs: Int = HL7Time.now.ms - SyntheticVisit.lengthMax * SyntheticVisit.intervalMs
     var deferred: [SyntheticMessage] = []
@@ -55,7 +55,7 @@ package struct SyntheticDay: Sequence, IteratorProtocol, Sendable {
       if let study = message.study { queue.yield(study) }
       // A form waits for the document store without holding up the day.
       if hasForms, answer.code == "AR" {
-        deferred = deferred.suffix(GatewayLimits.deferredFormsMax - 1) + [message]
+        deferred = deferred.suffix(SenderLimits.deferredFormsMax - 1) + [message]
       } else if let form = deferred.first, let again = try? await client.send(form.bytes), again.code != "AR" {
         deferred.removeFirst()
       }

@@ -1,11 +1,10 @@
-internal import Items
-internal import TableKit
+package import Items
 
 /// Where the slowest hundredth of one pattern spent its time, and why its operations failed.
-struct PatternTail: Sendable, Equatable {
+package struct PatternTail: Sendable, Equatable {
   /// The main cause.
-  struct Finding: Equatable {
-    let cause: TailCause
+  package struct Finding: Equatable {
+    package let cause: TailCause
     /// The processes or errors that have most of it.
     let places: [String]
     /// Of the tail's time, or of all operations if they failed.
@@ -13,15 +12,25 @@ struct PatternTail: Sendable, Equatable {
     let isOfFailures: Bool
   }
 
+  /// A partition key, as the reports show it.
+  package struct Key: Sendable, Equatable {
+    let text: String
+    let json: JSONValue
+
+    package init(text: String, json: JSONValue) {
+      self.text = text
+      self.json = json
+    }
+  }
+
   /// A healthy cluster's scheduling and syncs stay below this.
-  static let slowMs = 20.0
+  package static let slowMs = 20.0
   /// A short stall hardly moves the p99. It counts if it makes the tail this many times as slow as ``slowMs``.
   private static let stallFactor = 5.0
   /// A tail of fewer operations is chance, so the median stands in for the p99.
   private static let samplesMin = 5
   private static let causeShareMin = 0.4
   private static let placeShareMin = 0.15
-  private static let keyShareMin = 0.25
 
   let kind: String
   /// All of the pattern.
@@ -35,20 +44,18 @@ struct PatternTail: Sendable, Equatable {
   private let failedShare: Double
   private let failures: [TimePart: Int]
   /// The key that was refused most, for locks and for throttling.
-  let keys: [TailCause: PartitionName]
+  package var keys: [TailCause: Key] = [:]
 
-  init(_ operation: OperationReport, _ profile: TailProfile, designs: [TableDesign]) {
+  package init(kind: String, operations: Int, errors: Int, _ latency: LatencySummary, _ profile: TailProfile) {
     let tail = profile.tail
-    kind = operation.kind
-    operations = operation.count
+    self.kind = kind
+    self.operations = operations
     samples = tail.operations
-    p50Ms = operation.latency.p50Ms
-    p99Ms = operation.latency.p99Ms
+    p50Ms = latency.p50Ms
+    p99Ms = latency.p99Ms
     partsMs = tail.ms.mapValues { $0 / Double(tail.operations) }
-    failedShare = Double(operation.errors) / Double(max(operation.count, 1))
+    failedShare = Double(errors) / Double(max(operations, 1))
     failures = profile.failures
-    keys = Dictionary(grouping: profile.refusals) { TimePart(after: $0.failure).cause }
-      .compactMapValues { Self.commonKey(of: $0, designs) }
   }
 
   var meanMs: Double { partsMs.values.reduce(0, +) }
@@ -97,22 +104,5 @@ struct PatternTail: Sendable, Equatable {
     let named = amounts.filter { $0.key.cause == cause && !$0.key.place.isEmpty }
     let sum = named.values.reduce(0, +)
     return named.filter { $0.value >= placeShareMin * sum }.map(\.key.place).sorted()
-  }
-
-  private static func commonKey(of refusals: [TailProfile.Refusal], _ designs: [TableDesign]) -> PartitionName? {
-    var counts: [PartitionName: Int] = [:]
-    for refusal in refusals {
-      var parts = RequestPart.all(in: JSONValue(filled: refusal.call.body))
-      if refusal.failure.reasons.count == parts.count {
-        parts = zip(parts, refusal.failure.reasons).filter { $1 != "None" }.map(\.0)
-      }
-      let isOfIndex = refusal.failure.throttlingReason?.hasPrefix("Index") == true
-      let names = parts.flatMap { $0.partitions(among: designs) }.filter {
-        refusal.call.isRead || ($0.source.index != nil) == isOfIndex
-      }
-      for name in Set(names) { counts[name, default: 0] += 1 }
-    }
-    guard let (name, count) = counts.max(by: { ($0.value, $1.key.key) < ($1.value, $0.key.key) }) else { return nil }
-    return count >= 3 && Double(count) >= keyShareMin * Double(refusals.count) ? name : nil
   }
 }

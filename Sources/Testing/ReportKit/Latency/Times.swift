@@ -2,8 +2,14 @@ internal import Histogram
 
 /// A distribution of times in nanoseconds, to three significant digits from a microsecond to an hour.
 package struct Times: Sendable {
+  /// Microseconds and their count, in turn.
+  package typealias Counts = [Int]
+
+  /// Longer times are counted as that long.
+  private static let nanosecondsMax: UInt64 = 3_600 * 1_000_000_000
+
   private var histogram = Histogram<UInt32>(
-    lowestDiscernibleValue: 1_000, highestTrackableValue: LoadLimits.latencyNanosecondsMax,
+    lowestDiscernibleValue: 1_000, highestTrackableValue: Times.nanosecondsMax,
     numberOfSignificantValueDigits: .three)
 
   package init() {}
@@ -11,16 +17,16 @@ package struct Times: Sendable {
   package var count: Int { Int(histogram.totalCount) }
 
   package mutating func record(_ nanoseconds: UInt64) {
-    histogram.record(min(nanoseconds, LoadLimits.latencyNanosecondsMax))
+    histogram.record(min(nanoseconds, Self.nanosecondsMax))
   }
 
   package mutating func add(_ other: Times) {
     if other.count > 0 { histogram.add(other.histogram) }
   }
 
-  mutating func add(_ counts: RunHistograms.Counts) {
+  package mutating func add(_ counts: Counts) {
     for place in stride(from: 1, to: counts.count, by: 2) {
-      let microseconds = min(UInt64(counts[place - 1]), LoadLimits.latencyNanosecondsMax / 1_000)
+      let microseconds = min(UInt64(counts[place - 1]), Self.nanosecondsMax / 1_000)
       // A damaged report must not overflow a counter.
       let count = min(counts[place], Int(UInt32.max) - self.count)
       if count > 0 { histogram.record(microseconds * 1_000, count: UInt32(count)) }
@@ -28,9 +34,9 @@ package struct Times: Sendable {
   }
 
   /// - Parameter isCoarse: rounds the times to two or three digits, which makes far fewer of them.
-  func counts(isCoarse: Bool = false) -> RunHistograms.Counts {
+  package func counts(isCoarse: Bool = false) -> Counts {
     guard count > 0 else { return [] }
-    var counts: RunHistograms.Counts = []
+    var counts: Counts = []
     for step in histogram.recordedValues() {
       var microseconds = Int(min(step.value, histogram.maxRecorded) / 1_000)
       var unit = 1
@@ -45,7 +51,7 @@ package struct Times: Sendable {
     return counts
   }
 
-  mutating func reset() {
+  package mutating func reset() {
     if count > 0 { histogram.reset() }
   }
 

@@ -1,7 +1,5 @@
 package import Items
 internal import OS
-package import ReportKit
-internal import TableKit
 
 /// Why the slowest operations of a run were slow.
 package struct TailReport: Sendable, Equatable {
@@ -12,20 +10,11 @@ package struct TailReport: Sendable, Equatable {
   /// Otherwise only the client's side is known.
   let isOfGantry: Bool
   let events: [ClusterEvent]
-  /// How busy this machine's processors were, of 1.
-  var machineShare: Double?
+  /// How busy this machine's processors were, of 1. Nil unless they were a limit.
+  package var busyShare: Double?
 
   /// Nil if no operation was timed.
-  init?(_ report: RunReport, _ recorders: [TailRecorder], designs: [TableDesign]) {
-    let patterns = report.operations.enumerated().map { kind, operation in
-      PatternTail(operation, recorders.reduce(into: TailProfile()) { $0.add($1.profiles[kind]) }, designs: designs)
-    }
-    self.init(
-      patterns: patterns, events: recorders.flatMap(\.cluster.events), isOfGantry: recorders.contains(where: \.isGantry)
-    )
-  }
-
-  init?(patterns: [PatternTail], events: [ClusterEvent], isOfGantry: Bool) {
+  package init?(patterns: [PatternTail], events: [ClusterEvent], isOfGantry: Bool) {
     self.patterns = patterns.filter { $0.samples > 0 }
     guard !self.patterns.isEmpty else { return nil }
     self.isOfGantry = isOfGantry
@@ -33,7 +22,7 @@ package struct TailReport: Sendable, Equatable {
   }
 
   /// The pattern whose cause costs most. Failures come first.
-  func main(slowMs: Double = PatternTail.slowMs) -> (pattern: PatternTail, finding: PatternTail.Finding)? {
+  package func main(slowMs: Double = PatternTail.slowMs) -> (pattern: PatternTail, finding: PatternTail.Finding)? {
     func weight(_ pattern: PatternTail, _ finding: PatternTail.Finding) -> (Int, Double) {
       let operations = Double(pattern.operations) * finding.share
       return finding.isOfFailures ? (1, operations) : (0, operations * pattern.meanMs)
@@ -50,13 +39,13 @@ package struct TailReport: Sendable, Equatable {
   }
 
   /// Nil without a main cause.
-  func sentence(slowMs: Double) -> String? {
+  package func sentence(slowMs: Double) -> String? {
     guard let (pattern, finding) = main(slowMs: slowMs) else { return nil }
-    let cause = Self.text(of: finding) + (pattern.keys[finding.cause].map { ", mostly at \($0)" } ?? "")
+    let cause = Self.text(of: finding) + (pattern.keys[finding.cause].map { ", mostly at \($0.text)" } ?? "")
     let share = Decimals.percent(finding.share)
     if finding.isOfFailures { return "The main cause is \(cause): \(share) of \(pattern.kind) failed." }
     let isOfProcessors = [.generator, .network, .queue, .service].contains(finding.cause)
-    let busy = machineShare.flatMap { isOfProcessors && $0 > LoadLimits.busyShare ? Decimals.percent($0) : nil }
+    let busy = isOfProcessors ? busyShare.map(Decimals.percent) : nil
     return "The main cause is \(cause): the slowest 1 % of \(pattern.kind) took "
       + "\(Decimals.fixed(pattern.meanMs, 0)) ms on average, and this explains \(share) of that."
       + (busy.map { " This machine's processors were \($0) busy." } ?? "")

@@ -57,7 +57,7 @@ package final class MLLPClient {
   package func deliver(_ message: [UInt8], failed: (any Error) -> Void) async throws -> GatewayAnswer {
     while true {
       do { return try await send(message) } catch { failed(error) }
-      try await TaskTimer.sleep(for: GatewayLimits.reconnectDelay)
+      try await TaskTimer.sleep(for: SenderLimits.reconnectDelay)
     }
   }
 
@@ -65,7 +65,7 @@ package final class MLLPClient {
     if let connection, connection.channel.isActive { return connection }
     connection = nil
     let (frames, receiver) = AsyncStream<[UInt8]>.makeStream(bufferingPolicy: .bufferingOldest(1))
-    let patience: TimeAmount = .seconds(GatewayLimits.connectTimeoutSeconds)
+    let patience: TimeAmount = .seconds(SenderLimits.connectTimeoutSeconds)
     let bootstrap: ClientBootstrap = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
     guard
       let channel: any Channel = try? await bootstrap.connectTimeout(patience)
