@@ -124,6 +124,7 @@ let package = Package(
     target("Base/Bytes", uses: ["CShims"]),
     target("Base/Digests", uses: ["CCrypto"]),
     target("Base/Dates"),
+    target("Base/Encodings"),
     target("Base/Environment"),
     target("Base/Losses"),
 
@@ -131,7 +132,7 @@ let package = Package(
     target("Data/Expressions", uses: ["Bytes", "Items"]),
     target("Data/PartiQL", uses: ["Expressions", "Items"]),
     target("Data/Policies", uses: ["Bytes", "Dates", "Items"]),
-    target("Data/ItemFiles", uses: ["Bytes", "CZlib", "CZstd", "Items"]),
+    target("Data/ItemFiles", uses: ["Bytes", "CZlib", "CZstd", "Encodings", "Items"]),
 
     target("Database/Raft", uses: ["Bytes", "Environment", deques]),
     target("Database/Journal", uses: ["Bytes", "Environment", "Raft", deques]),
@@ -156,7 +157,7 @@ let package = Package(
     target("Platform/OS", uses: ["Dates", "Environment", "Items", nioCore, nioPosix]),
     target("Platform/Telemetry", uses: ["OS"]),
     target("Platform/TLS", uses: ["CCertificates", "OS", logging, nioCore, nioSSL, nioTLS]),
-    target("Platform/Settings", uses: ["CYAML", "OS"], with: unoptimised),
+    target("Platform/Settings", uses: ["CYAML", "Encodings", "OS"], with: unoptimised),
     target("Platform/Ciphers", uses: ["CCipher", "Environment"]),
     target("Platform/KeyRings", uses: ["Bytes", "Ciphers", "Digests", "Environment", "OS", "Settings", "System"]),
     target(
@@ -273,7 +274,7 @@ let package = Package(
     target(
       "Radiology/FHIRKit", uses: ["DocumentKit", "ImageKit", "OS", "ServiceKit", "Settings", "TimeZones"],
       with: unoptimised),
-    target("Radiology/HL7", uses: ["Bytes", "Dates", "TimeZones"]),
+    target("Radiology/HL7", uses: ["Bytes", "Dates", "Encodings", "TimeZones"]),
     target(
       "Radiology/Records",
       uses: [
@@ -353,8 +354,8 @@ let package = Package(
     target(
       "Operating/Topology",
       uses: [
-        "Bytes", "CCertificates", "Client", "Dates", "DocumentKit", "EmbeddedFiles", "Items", "KeyRings", "Losses",
-        "OS", "SampleData", "ServiceKit", "ServiceList", "Settings", "System", "TLS", "TimeZones", nioCore,
+        "Bytes", "CCertificates", "Client", "Dates", "DocumentKit", "EmbeddedFiles", "Encodings", "Items", "KeyRings",
+        "Losses", "OS", "SampleData", "ServiceKit", "ServiceList", "Settings", "System", "TLS", "TimeZones", nioCore,
       ], with: unoptimised),
     target(
       "Operating/Templates", uses: ["Items", "OS", "Settings", "Topology"], with: unoptimised, exclude: ["README.md"]),
@@ -434,7 +435,7 @@ let package = Package(
         "Access", "Archive", "Catalog", "Messages", "Admin", "Audit", "AuditFiles", "Backups", "Board", "Bytes",
         "COperatorPage", "Cache", "CallAnalysis", "Client", "Copying", "CMalloc", "COldGlibc", "CSQLite", "DataAPI",
         "Dates",
-        "Delegation",
+        "Delegation", "Encodings",
         "DepartmentKit", "DocumentKit", "Drills", "EmbeddedFiles", "Environment", "Exploring", "Gateway", "HL7",
         "HTTPServer", "FHIRKit", "History", "ImageKit", "Items", "KeyRings", "Lifecycle", "Load", "Losses", "Node",
         "OS", "ObjectStores", "Policies", "PostgreSQL", "Recording", "Records", "ReportKit", "Restoring", "Runtime",
@@ -481,7 +482,7 @@ let package = Package(
     tests(
       "KinesisTests",
       uses: ["Catalog", "Coordinator", "Environment", "Items", "Kinesis", "Messages", "Settings", "Telemetry"]),
-    tests("ItemFilesTests", uses: ["Environment", "ItemFiles", "Items"]),
+    tests("ItemFilesTests", uses: ["Encodings", "Environment", "ItemFiles", "Items"]),
     tests("ObjectStoresTests", uses: ["Environment", "KeyRings", "ObjectStores", "Settings"]),
     tests("SettingsTests", uses: ["CBoardPage", "COperatorPage", "EmbeddedFiles", "Settings"]),
     tests("HistoryTests", uses: ["Environment", "History"]),
@@ -638,7 +639,7 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
       "Radiology/FHIRDepartment",
       uses: [
         "Bytes", "CXML", "Client", "Dates", "Digests", "DocumentKit", "Environment", "FHIRKit", "FHIRModel",
-        "FHIRSearch", "FHIRStore", "ImageKit", "Markup",
+        "Encodings", "FHIRSearch", "FHIRStore", "ImageKit", "Markup",
         "HL7", "Items", "OS", "ObjectStores", "Records", "ReportCodes", "Settings", "StoreSupport", "Streams",
         "Tables", "Telemetry", logging,
       ]),

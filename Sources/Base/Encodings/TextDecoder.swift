@@ -1,0 +1,93 @@
+/// Why a file is no text, and what to do. It quotes nothing of the file.
+package struct TextFault: Error, Equatable {
+  /// Counted from 1; nil if the fault is the whole file's.
+  package var line: Int?
+  package var cause: String
+}
+
+/// Turns a file into UTF-8 without a byte-order mark, piece by piece. The file is what its mark or the user says, and
+/// otherwise UTF-8. Nothing is guessed.
+package struct TextDecoder {
+  /// Enough for each mark and each of ``otherFormats``.
+  private static let startBytes = 4
+  private static let otherFormats: [(start: [UInt8], cause: String)] = [
+    ([0x1F, 0x8B], "is compressed with gzip; unpack it, or give an import the InputCompressionType GZIP"),
+    ([0x28, 0xB5, 0x2F, 0xFD], "is compressed with zstd; unpack it, or give an import the InputCompressionType ZSTD"),
+    ([0x50, 0x4B, 0x03, 0x04], "is a spreadsheet or a ZIP archive; export it as text, such as CSV, or unpack it"),
+    ([0xD0, 0xCF, 0x11, 0xE0], "is a spreadsheet; export it as text, such as CSV"),
+    ([0xE0, 0x01, 0x00, 0xEA], "is binary Ion; write it as Ion text"),
+  ]
+  /// CR and LF that were appended to UTF-16 as single bytes read as this. Unicode has no such character.
+  private static let appendedLineEnd = Array("\u{0A0D}".utf8)
+
+  private var choice: EncodingChoice
+  private var start: [UInt8] = []
+  private var converter: UTF8Converter?
+  private var line = 1
+  private var previous: UInt8 = 0
+  /// Once it is set, the text has ended.
+  package private(set) var fault: TextFault?
+
+  package init(_ choice: EncodingChoice) { self.choice = choice }
+
+  /// The text of a whole file.
+  package static func text(of file: [UInt8], _ choice: EncodingChoice) throws(TextFault) -> String {
+    var decoder = TextDecoder(choice)
+    let text = decoder.decode(file, isLast: true)
+    if let fault = decoder.fault { throw fault }
+    return String(decoding: text, as: UTF8.self)
+  }
+
+  /// The text that this piece completes, up to a ``fault``. It may be empty.
+  package mutating func decode(_ piece: [UInt8], isLast: Bool) -> [UInt8] {
+    guard fault == nil else { return [] }
+    let bytes = converter == nil ? begin(piece, isLast: isLast) : piece
+    guard let (text, isValid) = converter?.convert(bytes, isLast: isLast) else { return [] }
+    let end = countLines(in: text)
+    if end == text.count, isValid { return text }
+    let isZero = text.dropFirst(end).first == 0
+    refuse(
+      isZero
+        ? "the text has a zero byte, as damaged files and UTF-16 without a byte-order mark do"
+        : "the text is not \(encoding)")
+    return Array(text[..<end])
+  }
+
+  private var encoding: String { choice.name ?? "UTF-8" }
+
+  /// Opens the converter once the file's start is there, and returns the bytes after the mark.
+  private mutating func begin(_ piece: [UInt8], isLast: Bool) -> [UInt8] {
+    start += piece
+    guard start.count >= Self.startBytes || isLast else { return [] }
+    defer { start = [] }
+    if let other = Self.otherFormats.first(where: { start.starts(with: $0.start) }) {
+      fault = TextFault(cause: "the file \(other.cause)")
+      return []
+    }
+    let mark = ByteOrderMark.at(startOf: start)
+    if let mark { choice = EncodingChoice(mark.encoding, namedWith: nil) }
+    converter = UTF8Converter(from: encoding)
+    if converter == nil { fault = EncodingChoice.refusal(of: encoding).map { TextFault(cause: $0) } }
+    return Array(start.dropFirst(mark?.bytes.count ?? 0))
+  }
+
+  /// Stops at the first character that iconv lets pass but no text has, and returns where it stopped.
+  private mutating func countLines(in text: [UInt8]) -> Int {
+    let isUTF16 = encoding == "UTF-16LE"
+    for (index, byte) in text.enumerated() {
+      let isBeyondUnicode = byte > 0xF4 || byte == 0xF4 && text[index + 1] >= 0x90
+      let isAppended = isUTF16 && byte == 0xE0 && text[index...].starts(with: Self.appendedLineEnd)
+      if byte == 0 || isBeyondUnicode || isAppended { return index }
+      if byte == 0x0D || byte == 0x0A && previous != 0x0D { line += 1 }
+      previous = byte
+    }
+    return text.count
+  }
+
+  private mutating func refuse(_ cause: String) {
+    let naming = choice.advice.map {
+      ", or name its encoding (such as windows-1250, windows-1252 or utf-16le) with \($0)"
+    }
+    fault = TextFault(line: line, cause: "\(cause); save the file as UTF-8\(naming ?? "")")
+  }
+}
