@@ -44,6 +44,13 @@ let package = Package(
       name: "gantry-compare",
       dependencies: ["Comparison", .product(name: "ArgumentParser", package: "swift-argument-parser")],
       swiftSettings: settings),
+    .executableTarget(
+      name: "measure-mirror",
+      dependencies: [
+        .product(name: "MirrorParts", package: "gantry"),
+        .product(name: "ArgumentParser", package: "swift-argument-parser"),
+      ],
+      swiftSettings: settings),
     .testTarget(
       name: "ComparisonTests",
       dependencies: [

@@ -54,18 +54,3 @@ def test_reload_deletes_only_strangers(mirror):
     sql(mirror, "alter table note add remark text; insert into note values ('x', 'mine')")
     assert "a load is due" in sink(mirror, reload).stderr
     assert sql(mirror, "select count(*) from note") == "3"
-
-
-def test_a_measurement_empties_only_its_own_rows(mirror):
-    measure = "measure apply --changes 14"
-    refused = sink(mirror, measure)
-    assert refused.returncode == 1 and "2 rows of gantry_mirror" in refused.stderr
-    assert sql(mirror, "select count(*), to_regclass('patient') from gantry_mirror") == "2|"
-
-    sql(mirror, "create schema bench")
-    for _ in range(2):
-        assert "14 changes" in sink(mirror, measure, "bench").stdout
-    assert "would delete 2 rows of patient" in sink(mirror, f"{measure} --dry-run", "bench").stdout
-    sql(mirror, "insert into bench.patient values ('real', 'm', 'a', 'b', '2000-01-01')")
-    assert "this would delete 1 row of patient" in sink(mirror, measure, "bench").stderr
-    assert sql(mirror, "select count(*) from bench.patient") == "3"

@@ -29,14 +29,6 @@ enum MirrorLosses {
     return losses
   }
 
-  static func measurement(_ tables: [ApplyMeasurement.Contents]) -> [Loss] {
-    let foreign = Loss.Reason.lastCopy(advice: "give the measurement an empty database")
-    return tables.flatMap { table in
-      [(table.own, Loss.Reason.own), (table.rows - table.own, foreign)].filter { $0.0 > 0 }
-        .map { Loss(.delete, "\(counted($0.0, "row")) of \(table.name)", $0.1) }
-    }
-  }
-
   private static func mirror(_ table: String, _ contents: MirrorContents) -> String {
     "the mirror of \(table) (\(counted(contents.items, "item")), \(counted(contents.rows, "mapped row")))"
   }

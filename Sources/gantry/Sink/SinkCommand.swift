@@ -22,7 +22,7 @@ struct SinkCommand: ParsableCommand {
       """,
     subcommands: [
       RunSinkCommand.self, SinkStatusCommand.self, VerifySinkCommand.self, ReloadSinkCommand.self,
-      RetryDeadLettersCommand.self, RebindCommand.self, MeasureSinkCommand.self,
+      RetryDeadLettersCommand.self, RebindCommand.self,
     ],
     defaultSubcommand: RunSinkCommand.self)
 }

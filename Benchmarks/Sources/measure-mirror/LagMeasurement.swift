@@ -1,25 +1,27 @@
-public import Client
+internal import Client
 internal import Items
 internal import OS
-public import PostgreSQL
-internal import Streams
 internal import Synchronization
 
-/// Measures how long it takes from a write's acknowledgement until its row is visible in PostgreSQL, at a fixed rate.
-public struct LagMeasurement: Sendable {
-  public struct Report: Sendable {
-    public var writes: Int
-    public var failures: Int
-    /// Acknowledged but not visible when the wait for the rest ended.
-    public var unseen: Int
-    public var perSecond: Double
-    public var p50Ms: Double
-    public var p99Ms: Double
-    public var maxMs: Double
-    /// From the write being sent, for p99.
-    public var p99SinceSentMs: Double
+@testable internal import PostgreSQL
+@testable internal import Sink
+@testable internal import Streams
 
-    public var text: String {
+/// Measures how long it takes from a write's acknowledgement until its row is visible in PostgreSQL, at a fixed rate.
+struct LagMeasurement: Sendable {
+  struct Report: Sendable {
+    var writes: Int
+    var failures: Int
+    /// Acknowledged but not visible when the wait for the rest ended.
+    var unseen: Int
+    var perSecond: Double
+    var p50Ms: Double
+    var p99Ms: Double
+    var maxMs: Double
+    /// From the write being sent, for p99.
+    var p99SinceSentMs: Double
+
+    var text: String {
       func number(_ value: Double) -> String { "\((value * 10).rounded() / 10)" }
       return "\(writes) writes at \(number(perSecond))/s (\(failures) failed, \(unseen) never seen): from acknowledged "
         + "to visible p50 \(number(p50Ms)) ms, p99 \(number(p99Ms)) ms, max \(number(maxMs)) ms; from sent p99 "
@@ -31,15 +33,10 @@ public struct LagMeasurement: Sendable {
   static let orders = 5_000
   static let pollMs = 3
 
-  public var client: DynamoClient
-  public var table: String
-  public var perSecond = 500
-  public var seconds = 30
-
-  public init(client: DynamoClient, table: String) {
-    self.client = client
-    self.table = table
-  }
+  var client: DynamoClient
+  var table: String
+  var perSecond: Int
+  var seconds: Int
 
   private struct Write {
     var id: [UInt8]
@@ -54,7 +51,7 @@ public struct LagMeasurement: Sendable {
     let isOver = Mutex(false)
   }
 
-  public func run(_ target: PostgresTarget) async throws -> Report {
+  func run(_ target: PostgresTarget) async throws -> Report {
     let tally = Tally()
     let session = Session(target)
     defer { session.end() }

@@ -1,31 +1,23 @@
-public import Client
+internal import Client
 internal import Items
 internal import OS
 
 /// Fills a table with made-up patients through the public API, as fast as it goes.
-public struct CourseWriter: Sendable {
+struct CourseWriter: Sendable {
   /// Patients whose writes go together: a batch of each kind.
   static let groupPatients = 25
 
-  public var client: DynamoClient
-  public var table: String
-  public var patients: Int
+  var client: DynamoClient
+  var table: String
+  var patients: Int
   /// Whether each change of a status is written too (seven writes a patient), or only what is there at the end (four).
-  public var withChanges: Bool
+  var withChanges: Bool
   /// Different runs write different patients.
-  public var prefix: String
-  public var batchesAtOnce = 12
-
-  public init(client: DynamoClient, table: String, patients: Int, withChanges: Bool, prefix: String) {
-    self.client = client
-    self.table = table
-    self.patients = patients
-    self.withChanges = withChanges
-    self.prefix = prefix
-  }
+  var prefix: String
+  var batchesAtOnce = 12
 
   /// Returns how many items were written, rewritten ones each time.
-  public func run() async throws -> Int {
+  func run() async throws -> Int {
     let groups = stride(from: 0, to: patients, by: Self.groupPatients)
     return try await withThrowingTaskGroup(of: Int.self) { group in
       var written = 0
@@ -39,7 +31,7 @@ public struct CourseWriter: Sendable {
   }
 
   /// Gives a table that had none a stream, which knows nothing of what is there.
-  public func switchStreamOn() async throws {
+  func switchStreamOn() async throws {
     var body = JSONWriter()
     body.beginObject()
     body.key("TableName")

@@ -1,18 +1,18 @@
 internal import Glibc
-internal import OS
-public import PostgreSQL
+
+@testable internal import OS
+@testable internal import PostgreSQL
+@testable internal import Sink
 
 /// Watches a sink until its mirror has all of a table: how fast records or a load's items went in, and what memory the
 /// sink took meanwhile.
-public struct FollowMeasurement: Sendable {
+struct FollowMeasurement: Sendable {
   static let lookMs = 100
 
-  public var table: String
+  var table: String
   /// The sink's process, for its memory.
-  public var pid: Int32?
-  public var timeoutSeconds = 900
-
-  public init(table: String) { self.table = table }
+  var pid: Int32?
+  var timeoutSeconds: Int
 
   private struct Sample {
     var seconds: Double
@@ -23,7 +23,7 @@ public struct FollowMeasurement: Sendable {
     var residentKiB: Int
   }
 
-  public func run(_ target: PostgresTarget) async throws -> String {
+  func run(_ target: PostgresTarget) async throws -> String {
     let session = Session(target)
     defer { session.end() }
     let start = ContinuousClock.now
