@@ -83,7 +83,7 @@ need_patroni() {
 need_redis() {
   command -v redis-server valkey-server >/dev/null && return
   need redis-tools
-  [ ! -w . ] || { mkdir -p .build/redis && ln -sf /usr/bin/redis-check-rdb .build/redis/redis-server; }
+  [ ! -w . ] || link_program /usr/bin/redis-check-rdb redis-server
 }
 
 need_prometheus() { need_unpacked prometheus prometheus; }
@@ -91,7 +91,9 @@ need_prometheus() { need_unpacked prometheus prometheus; }
 need_python() { python3 -c 'import ensurepip, venv' 2>/dev/null || need python3 python3-venv; }
 
 install_s3_programs() {
-  PATH=$PATH:$PWD/.build/stores/bin
-  type minio rclone &>/dev/null || micromamba create -qy -p "$PWD/.build/stores" -c conda-forge minio-server rclone ||
+  ! type minio rclone &>/dev/null || return 0
+  [ -x .build/stores/bin/minio ] || micromamba create -qy -p "$PWD/.build/stores" -c conda-forge minio-server rclone ||
     stop "install micromamba, or put minio and rclone on the PATH"
+  link_program .build/stores/bin/minio
+  link_program .build/stores/bin/rclone
 }

@@ -76,5 +76,9 @@ unpack_package() (
   apt-get download -qq "$1" 2>/dev/null ||
     { apt-get "${own[@]}" update &>/dev/null; apt-get "${own[@]}" download "$1"; } ||
     stop "this failed: apt-get download $1"
-  dpkg -x "$1"_*.deb . && rm "$1"_*.deb
+  dpkg -x "$1"_*.deb . && rm "$1"_*.deb && cd ../.. || exit
+  for program in ".build/$1"/usr/{bin,sbin}/*; do [ ! -e "$program" ] || link_program "$program"; done
 )
+
+# link_program FILE [NAME] : for a program that is not installed. The scripts and a gantry below .build look in this folder.
+link_program() { mkdir -p .build/programs && ln -sf "$(realpath -sm "$1")" ".build/programs/${2:-${1##*/}}"; }

@@ -66,6 +66,7 @@ enum Main {
   static func main() {
     Terminal.openStandardStreams()
     CoreDumps.forbid()
+    UnpackedPrograms.addToSearchPath()
     let (root, arguments) = root(of: Array(ProgramArguments.all.dropFirst()))
     var command: any ParsableCommand
     do {

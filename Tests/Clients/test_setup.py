@@ -7,7 +7,7 @@ import subprocess
 import time
 
 import pytest
-from clusters import ROOT, gantry
+from clusters import BINARY, ROOT, gantry
 from privileges import can_run, need
 
 PROGRAMS = {
@@ -66,6 +66,15 @@ def test_a_user_without_sudo_gets_one_command_before_any_build(machine, command)
     assert machine.calls() == []
 
 
+@pytest.mark.parametrize("choice, is_debug", [("raft", True), ("ChartTests", True), ("counts", False), ("hl7", False)])
+def test_only_swift_unit_tests_get_the_debug_build(machine, choice, is_debug):
+    (machine.folder / "Tests/phase").write_text('#!/bin/sh\necho "$1 $GANTRY_TEST_TARGETS" >>"$HOME/calls"\n')
+    shutil.copy(ROOT / "Tests/slowest", machine.folder / "Tests")
+    assert machine.run(f"Cluster/test {choice}").returncode == 0
+    phases = [call.split()[0] for call in machine.calls()]
+    assert phases[:3] == (["setup", "quick-build", "quick"] if is_debug else ["setup", "python", "build"])
+
+
 def test_an_installed_package_is_not_asked_for_again(machine):
     machine.run(INSTALL)
     assert "missing" not in machine.run("Cluster/up --topology radiology").stderr
@@ -110,6 +119,21 @@ def test_every_option_of_the_command_reaches_the_build(machine):
     options = re.findall(r"^  (--[\w-]+)( <)?", gantry("cluster", "up", "--help"), re.MULTILINE)
     done = machine.run("Cluster/up " + " ".join(f"{name} bare" if valued else name for name, valued in options))
     assert len(options) > 10 and machine.calls() == ["swift build"], done.stderr
+
+
+def test_the_built_binary_finds_unpacked_programs_without_the_scripts(machine: Machine) -> None:
+    (machine.folder / "bin/redis-server").unlink()
+    (machine.folder / "installed").touch()
+    machine.program("apt-get", 'touch "$3"_1.deb')
+    machine.program("dpkg", "mkdir -p usr/bin; printf '#!/bin/sh\\necho etcd Version: 3.6.99' >usr/bin/etcd; chmod +x usr/bin/etcd")
+    unpacked = machine.run("source Cluster/setup; command() { false; }; need_redis; unpack_package etcd-server")
+    assert sorted(os.listdir(machine.folder / ".build/programs")) == ["etcd", "redis-server"], unpacked.stderr
+
+    machine.program("patroni", "")
+    (machine.folder / ".build/release").mkdir()
+    shutil.copy(BINARY, machine.folder / ".build/release/gantry")
+    done = machine.run("PATH=$PWD/bin .build/release/gantry cluster up --topology multi-az --port 0 --detach")
+    assert done.returncode == 1 and "3.6.99" in done.stderr, done.stderr
 
 
 def test_a_killed_build_names_memory(machine):
