@@ -91,3 +91,14 @@ def test_all_relative_links_have_a_target():
 def test_broken_links_are_noticed(tmp_path):
     (tmp_path / "a.md").write_text("# It's `so`\n```sh\n# comment\n```\n[1](#its-so) [2](a.md#comment) [3](b.md) `[4](c)`")
     assert list(broken_links(tmp_path)) == ["a.md: a.md#comment", "a.md: b.md"]
+
+
+def test_pip_installs_into_a_virtual_environment() -> None:
+    """Debian's pip refuses anything else."""
+    commands = {}
+    for page in [ROOT / "README.md", *pages(ROOT / "docs")]:
+        text = page.read_text()
+        assert "pip install" not in FENCED.sub("", text), page
+        commands |= {block: page for _, block in FENCED.findall(text) if "pip install" in block}
+    assert ROOT / "README.md" in commands.values()
+    assert [page for block, page in commands.items() if not re.search(r"-m venv .*/bin/activate.*\npip install", block)] == []

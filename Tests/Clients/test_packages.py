@@ -9,6 +9,7 @@ import os
 import pathlib
 import re
 import shlex
+import shutil
 import socket
 import ssl
 import subprocess
@@ -22,6 +23,7 @@ import yaml
 from clusters import BINARY, ROOT, gantry, running_cluster
 from privileges import can_run, need
 from stand_ins import serving
+from test_manual import broken_links
 from waiting import until
 
 RADIOLOGY = ["documents", "filing", "imaging", "fhir"]
@@ -96,6 +98,33 @@ def test_the_package_has_the_pages_that_its_files_name(package):
     ]:
         pages = re.findall(pattern, (package / file).read_text())
         assert pages and all((package / "usr/share/doc/gantry" / page).is_file() for page in pages), file
+
+
+def test_the_packaged_manual_has_no_dead_links(package: pathlib.Path) -> None:
+    manual = package / "usr/share/doc/gantry"
+    assert list(broken_links(manual)) == []
+    assert "(`.github/CONTRIBUTING.md` in the repository)" in (manual / "start/getting-started.md").read_text()
+
+
+def test_a_binary_is_packed_on_a_machine_without_swift(tmp_path: pathlib.Path) -> None:
+    if "libswift" in succeed("ldd", BINARY):
+        pytest.skip("only a release binary can be packed")
+    clone, programs = tmp_path / "clone", tmp_path / "bin"
+    for folder in ["Cluster", "deploy", "docs"]:
+        shutil.copytree(ROOT / folder, clone / folder)
+    for file in [ROOT / "Package.swift", ROOT / "CHANGELOG.md", BINARY]:
+        shutil.copy(file, clone)
+    programs.mkdir()
+    # git clone -q --depth 1 --branch VERSION URL FOLDER
+    git = '[ "$1" = clone ] && mkdir -p "$8" && echo "$7 $6" >"$8/LICENSE"'
+    for name, script in {"swift": "exit 127", "git": git}.items():
+        (programs / name).write_text(f"#!/bin/sh\n{script}\n")
+        (programs / name).chmod(0o755)
+    variables = {"PATH": f"{programs}:/usr/bin:/bin", "DPKG_DEB_COMPRESSOR_TYPE": "none"}
+    built = succeed(clone / "deploy/build", "deb", "--out", tmp_path, "--binary", clone / os.path.basename(BINARY), env=variables)
+    succeed("dpkg-deb", "--extract", built.strip(), tmp_path / "root")
+    notices = succeed("zcat", tmp_path / "root/usr/share/doc/gantry/third-party.gz")
+    assert re.search(r"github.com/apple/swift-nio \d+\.\d+", notices) and "Runtime Library Exception" in notices
 
 
 def test_the_licences_cover_the_code_of_others_in_foundation(tmp_path):

@@ -18,10 +18,29 @@ build_deb() {
   find "$root/usr/share/gantry" -name .gitignore -delete
   { cat deploy/debian/gantry.1; "$binary" --help | sed -n '/SUBCOMMANDS:$/,${/^SUBCOMMANDS:/!p}'; } |
     gzip -9n >"$root/usr/share/man/man1/gantry.1.gz"
-  cp -r docs/. CHANGELOG.md "$root/usr/share/doc/gantry/"
-  sed -i 's|](docs/|](|g' "$root/usr/share/doc/gantry/CHANGELOG.md"
+  copy_manual "$root/usr/share/doc/gantry"
   copy_licenses "$work/licenses/gantry"
   pack_deb gantry deploy/debian "$1"
+}
+
+# copy_manual FOLDER : the pages, their pictures and the changelog. A link to any other file becomes its path in the repository.
+copy_manual() {
+  local page copy link path
+  cp -r docs/. CHANGELOG.md "$1/"
+  sed -i 's|](docs/|](|g' "$1/CHANGELOG.md"
+  for page in $(find docs -name '*.md') CHANGELOG.md; do
+    copy=$1/${page#docs/}
+    for link in $(grep -oP '\]\(\K[^):#]+(?=[)#])' "$copy" | sort -u); do
+      [ ! -e "${copy%/*}/$link" ] || continue
+      path=$(realpath -ms --relative-to=. "$(dirname "$page")/$link")
+      case $path in
+        CHANGELOG.md) sed -i "s|]($link|](${link#../}|g" "$copy" ;;
+        *.png) cp "$path" "${copy%/*}/" && sed -i "s|]($link|](${link##*/}|g" "$copy" ;;
+        *) sed -zEi "s|\[(\`$path\`)\]\($link\)|\1 (in the repository)|g
+          s|\[([^][]*)\]\($link(#[^)]*)?\)|\1 (\`$path\` in the repository)|g" "$copy" ;;
+      esac
+    done
+  done
 }
 
 # copy_program ROOT FILE NAME

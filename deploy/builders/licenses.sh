@@ -1,19 +1,37 @@
 # The licences that every package carries.
 
+libraries_with_licenses=(libhiredis-dev libnghttp2-14 libsqlite3-0 libssl-dev libyaml-dev libzstd-dev)
+
+need_licenses() {
+  local package
+  need_program git git ca-certificates
+  for package in "${libraries_with_licenses[@]}" libcom-err2; do need_file "/usr/share/doc/$package/copyright" "$package"; done
+}
+
 # copy_licenses FOLDER : of the Swift packages, of Swift's runtime, and of the C libraries that are linked in or bundled.
 copy_licenses() {
-  local checkouts package swift
+  local checkouts package
   checkouts=$(dirname "$binary")/../../checkouts
   [ -d "$checkouts" ] || checkouts=.build/checkouts
-  [ -d "$checkouts" ] || quietly "fetching the Swift packages for their licences" swift package resolve
+  [ -d "$checkouts" ] || checkouts=$work/checkouts
+  [ -d "$checkouts" ] || quietly "fetching the Swift packages for their licences" clone_swift_packages "$checkouts"
   mkdir -p "$1/swift"
   (cd "$checkouts" && find . -type f \( -name 'LICENSE*' -o -name 'NOTICE*' \) -exec cp --parents -t "$1" {} +)
-  swift=$(swift -print-target-info | python3 -c 'import json, sys; print(json.load(sys.stdin)["paths"]["runtimeResourcePath"])')
-  cp "$swift/../../share/swift/LICENSE.txt" "$1/swift/"
+  # A copy of share/swift/LICENSE.txt in Swift's toolchain.
+  cp deploy/builders/swift-license.txt "$1/swift/LICENSE.txt"
   foundation_notices >"$1/swift/NOTICE.txt"
-  for package in libhiredis-dev libnghttp2-14 libsqlite3-0 libssl-dev libyaml-dev libzstd-dev; do
+  for package in "${libraries_with_licenses[@]}"; do
     mkdir "$1/$package"
     cp "/usr/share/doc/$package/copyright" "$1/$package/" || stop "a licence is missing; install $package with its documents"
+  done
+}
+
+# clone_swift_packages FOLDER : the manifest pins every package that gets compiled. A tag may begin with a v.
+clone_swift_packages() {
+  local url version
+  sed -n 's/.*\.package(url: "\([^"]*\)", exact: "\([^"]*\)".*/\1 \2/p' Package.swift | while read -r url version; do
+    git clone -q --depth 1 --branch "$version" "$url" "$1/${url##*/}" ||
+      git clone -q --depth 1 --branch "v$version" "$url" "$1/${url##*/}" || exit
   done
 }
 

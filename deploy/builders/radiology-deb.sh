@@ -8,7 +8,7 @@ build_radiology_deb() {
     [ -x "$program" ] || stop "$program is missing; leave --binary out to build it"
     copy_program "$work/debian/gantry-radiology" "$program" "${program##*/}"
   done
-  GANTRY_RADIOLOGY=1 copy_licenses "$licenses"
+  copy_licenses "$licenses"
   [ -d "$licenses/hummingbird" ] || stop "licences are missing; fetch them with: GANTRY_RADIOLOGY=1 swift package resolve"
   cp Sources/Radiology/CReportCodes/data/NOTICE "$licenses/code-tables"
   cp Sources/Radiology/CFHIRDefinitions/README.md "$licenses/fhir-definitions"
