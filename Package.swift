@@ -292,8 +292,8 @@ let package = Package(
     target(
       "Radiology/Senders",
       uses: [
-        "Client", "Digests", "Environment", "HL7", "ImageKit", "OS", "ObjectStores", "Settings", "TLS", "TimeZones",
-        nioCore, nioPosix,
+        "Bytes", "Client", "Digests", "Environment", "HL7", "ImageKit", "Items", "OS", "ObjectStores", "Settings",
+        "TLS", "TimeZones", nioCore, nioPosix,
       ]),
     target(
       "Radiology/Gateway",

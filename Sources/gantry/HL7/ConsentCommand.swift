@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Bytes
 internal import Gateway
 internal import HL7
+internal import Senders
 
 struct ConsentCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -5,7 +5,7 @@ extension ChartChange {
   /// Returns the segments that are left for orders and reports; nil if the message brought only forms.
   func fileForms(_ group: HL7Message, of patient: Patient) async throws -> HL7Message? {
     guard bucket != nil else {
-      guard group["TXA"][2][3].text == DocumentBucket.ownCodes else { return group }
+      guard group["TXA"][2][3].text == HL7Codes.ownSystem else { return group }
       throw group["TXA"][2].fault(.application, "the gateway has no document store; start it with --documents")
     }
     if type == "MDM", try await fileAsForm(group, of: patient) { return nil }

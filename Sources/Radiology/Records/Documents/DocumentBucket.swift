@@ -4,8 +4,6 @@ internal import ObjectStores
 
 /// The bucket that holds the bytes of the patients' documents.
 package actor DocumentBucket {
-  /// The coding system in TXA-2 of the forms that Gantry sends. A gateway without a store must not take them for reports.
-  package static let ownCodes = "99GANTRY"
   /// The steps of a lifecycle rule. Images take the same.
   package static let transitions = """
     <Transition><Days>30</Days><StorageClass>INTELLIGENT_TIERING</StorageClass></Transition>\

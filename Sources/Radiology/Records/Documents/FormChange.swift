@@ -29,7 +29,7 @@ struct FormChange {
   }
 
   /// It comes from `gantry hl7 consent`. There, one file is a form of its own for each order.
-  var isScan: Bool { event?.header[2][3].text == DocumentBucket.ownCodes && change.envelope.sender.hasPrefix("SCAN@") }
+  var isScan: Bool { event?.header[2][3].text == HL7Codes.ownSystem && change.envelope.sender.hasPrefix("SCAN@") }
 
   private var field: HL7Value { event?.header[12] ?? segments[0][5] }
 

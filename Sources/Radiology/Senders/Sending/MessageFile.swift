@@ -1,7 +1,7 @@
 internal import HL7
 internal import OS
 
-/// Files of messages. Their bytes stay as they are, except that UTF-16 and UTF-32 become UTF-8.
+/// Files of messages. Their bytes stay as they are, except that UTF-16 and UTF-32 with a byte-order mark become UTF-8.
 package enum MessageFile {
   private static let otherFormats: [(start: [UInt8], advice: String)] = [
     (Array("PK".utf8), "is an archive or an office document; save the messages as plain text"),
@@ -19,6 +19,9 @@ package enum MessageFile {
     guard let first: [UInt8] = batch.messages.first else { throw GatewayFailure("\(path) holds no message") }
     if let other = otherFormats.first(where: { bytes.starts(with: $0.start) }), !first.starts(with: "MSH".utf8) {
       throw GatewayFailure("\(path) \(other.advice)")
+    }
+    if first.prefix(4).contains(0) {
+      throw GatewayFailure("\(path) begins with zero bytes, as UTF-16 without a byte-order mark does; save it as UTF-8")
     }
     for (index, message): (Int, [UInt8]) in batch.messages.enumerated() {
       guard message.starts(with: "MSH".utf8) else {

@@ -19,7 +19,7 @@ package struct SyntheticMessage: Sendable {
 }
 
 /// One made-up patient's way through the department. Seed and number decide every byte.
-package struct SyntheticVisit {
+struct SyntheticVisit {
   typealias Person = (name: String, born: String, sex: String)
 
   /// Visit n begins n minutes after 1970.
@@ -61,7 +61,7 @@ package struct SyntheticVisit {
   private mutating func addConsent() {
     guard let booking = messages.first(where: { $0.orderStatus == "SCHEDULED" }) else { return }
     timeMs = booking.timeMs + 30_000
-    var form = ConsentMessage(SyntheticForm.pdf(for: booking.recordNumber))
+    var form = ConsentMessage(SyntheticForm.pdf(for: booking.recordNumber), format: "pdf")
     form.accession = "A\(tag)"
     add("MDM^T02^MDM_T02", before: ["EVN||\(HL7Time(ms: timeMs).stamp)"], after: form.segments)
   }
@@ -162,7 +162,7 @@ package struct SyntheticVisit {
     timeMs += 1_000 * Int(90 + random.below(180))
   }
 
-  package static func segment(_ name: String, _ fields: [Int: String]) -> String {
+  static func segment(_ name: String, _ fields: [Int: String]) -> String {
     (0...(fields.keys.max() ?? 0)).map { $0 == 0 ? name : fields[$0] ?? "" }.joined(separator: "|")
   }
 }

@@ -1,4 +1,5 @@
 internal import Load
+internal import ReportKit
 
 extension DrillReport {
   /// For a terminal: the verdict first, then what each expectation came to.

@@ -1,6 +1,7 @@
 internal import Environment
 internal import History
 internal import OS
+internal import ReportKit
 
 /// Reads the meters at the ends of seconds and sums them up.
 struct SecondRecorder {
