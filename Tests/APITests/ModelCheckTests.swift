@@ -81,14 +81,10 @@ import Testing
     #expect(try send("PutItem", table, row, bad).message == one + text)
   }
 
-  @Test(arguments: [32, 61, 62, 1_000]) func anUpdateTakesOperandsDeeperThanItems(lists: Int) throws {
-    let update: Answered = try send("UpdateItem", table, row, condition(inLists: lists))
-    if lists <= 61 {
-      #expect(update.status == 200)
-    } else {
-      #expect(update.message?.contains("Nesting Levels") == true)
+  @Test(arguments: [32, 61, 62, 1_000]) func operandsAreNoDeeperThanItems(lists: Int) throws {
+    for operation in ["UpdateItem", "PutItem"] {
+      #expect(try send(operation, table, row, condition(inLists: lists)).message?.contains("Nesting Levels") == true)
     }
-    #expect(try send("PutItem", table, row, condition(inLists: lists)).message?.contains("Nesting Levels") == true)
   }
 
   @Test func aBatchGetListsABadNameWithOtherViolations() throws {

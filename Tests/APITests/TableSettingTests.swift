@@ -20,6 +20,26 @@ import Testing
     #expect(definition.key.sort?.type == .number)
   }
 
+  @Test func aStoredTableMayKeepOrLowerUnitsAboveTheQuota() throws {
+    var catalog = Catalog.sample()
+    var definition = try #require(catalog.table(named: "single")?.definition)
+    definition.name = "large"
+    definition.billingMode = .provisioned
+    definition.throughput = Throughput(readUnits: 90_000, writeUnits: 5)
+    let created = catalog.apply(.createTable(definition, createdAtMs: 0, uniqueID: Array(0..<16)))
+    guard case .table(let table) = created else { fatalError("A sample table was refused.") }
+    _ = catalog.apply(.activate(table.id, version: 1))
+    let target = CannedTarget.altering(catalog)
+    func refusal(read: Int, write: Int) throws -> String? {
+      let units = #"{"ReadCapacityUnits":\#(read),"WriteCapacityUnits":\#(write)}"#
+      return try ask("UpdateTable", #"{"TableName":"large","ProvisionedThroughput":\#(units)}"#, target: target).type
+    }
+    #expect(try refusal(read: 90_000, write: 6) == nil)
+    #expect(try refusal(read: 80_000, write: 6) == nil)
+    #expect(try refusal(read: 80_001, write: 6) == "LimitExceededException")
+    #expect(try refusal(read: 80_000, write: 40_001) == "LimitExceededException")
+  }
+
   @Test func indexesIncludeAHundredAttributesTogether() throws {
     func create(_ indexes: Int) throws -> Answered {
       let names = (0..<20).map { #""a\#($0)""# }.joined(separator: ",")

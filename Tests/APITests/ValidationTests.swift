@@ -233,8 +233,9 @@ private let one = "1 validation error detected: "
       ) { _ in .written(.init(oldBytes: 0, newBytes: 1)) }
     }
     let message = "Item size to update has exceeded the maximum allowed size"
-    #expect(try update("SET c = if_not_exists(c, :v)", 409_599).status == 200)
-    #expect(try update("SET c = if_not_exists(c, :v)", 409_600).message == message)
+    // The name and the parts of the expression count for 78 bytes.
+    #expect(try update("SET c = if_not_exists(c, :v)", 409_522).status == 200)
+    #expect(try update("SET c = if_not_exists(c, :v)", 409_523).message == message)
     #expect(try update("SET c = :v, d = :v", 204_800).message == message)
   }
 

@@ -131,7 +131,7 @@ def test_settings_and_every_type_survive_a_round_trip(copy: Copy, one: Service, 
     def schema(*names: str) -> list[Json]:
         return [{"AttributeName": name, "KeyType": kind} for name, kind in zip(names, ["HASH", "RANGE"])]
 
-    units: Json = {"ProvisionedThroughput": {"ReadCapacityUnits": 7, "WriteCapacityUnits": 9}}
+    units: Json = {"ProvisionedThroughput": {"ReadCapacityUnits": 70_000, "WriteCapacityUnits": 9}}
     included: Json = {"ProjectionType": "INCLUDE", "NonKeyAttributes": ["sets"]}
     moto.create(
         copy.table,
@@ -150,7 +150,8 @@ def test_settings_and_every_type_survive_a_round_trip(copy: Copy, one: Service, 
     sets: list[Json] = [{"NS": ["10", "2.50", "-1e2"]}, {"SS": ["z", 'ä\0"', "a"]}, {"BS": ["/w==", "AA=="]}]
     rest: Json = {"m": {"M": {"z": {"NULL": True}, "a": {"BOOL": False}, "e": {"S": ""}}}, "n": {"N": "9" * 38}}
     moto.fill(copy.table, [{"k": {"S": "😀"}, "b": {"N": "1.50"}, "g": {"B": "AAE="}, "sets": {"L": sets}} | rest])
-    assert copy.run(moto, one, "--writes-stopped", "--json")["notCarriedOver"] == ["deletion protection"]
+    lost: list[str] = copy.run(moto, one, "--writes-stopped", "--json")["notCarriedOver"]
+    assert lost == ["deletion protection", "throughput above 40000 units"]
     original, copy.table = copy.table, f"{copy.table}={copy.table}-back"
     copy.run(one, moto, "--writes-stopped", "--state=back")
     for service, name in [(one, original), (moto, f"{original}-back")]:
@@ -158,6 +159,7 @@ def test_settings_and_every_type_survive_a_round_trip(copy: Copy, one: Service, 
         table: Json = service("DescribeTable", TableName=name)["Table"]
         assert table["GlobalSecondaryIndexes"][0]["Projection"] == included
         assert table["LocalSecondaryIndexes"][0]["KeySchema"] == schema("k", "g")
+        assert table["ProvisionedThroughput"]["ReadCapacityUnits"] == 40_000
         assert table["ProvisionedThroughput"]["WriteCapacityUnits"] == 9
         assert table["StreamSpecification"]["StreamViewType"] == "NEW_IMAGE"
         assert service("ListTagsOfResource", ResourceArn=table["TableArn"])["Tags"] == [{"Key": "ward", "Value": "3"}]

@@ -271,7 +271,7 @@ def test_conditions_see_the_connection_the_time_and_the_table(clinic: Clinic) ->
 def test_a_deny_holds_however_the_resource_is_spelled(clinic: Clinic) -> None:
     name = create(clinic.ann, index={"IndexName": "byKind"})
     client = clinic.limited(rule(), rule(resource=f"{TABLES}{name}/index/byKind", effect="Deny"))
-    elsewhere = f"arn:aws:dynamodb:eu-west-1:111122223333:table/{name}"
+    elsewhere = f"arn:aws:dynamodb:ddblocal:000000000000:table/{name}"
     assert error(client, ("scan", {"TableName": elsewhere, "IndexName": "byKind"})) == DENIED
     assert error(client, sql(f'SELECT * FROM "{name}"."by\N{KELVIN SIGN}ind"')) == "ValidationException"
     assert error(client, sql(f'SELECT * FROM "{name}".byKind')) == DENIED

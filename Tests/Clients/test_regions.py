@@ -8,7 +8,6 @@ import botocore.config
 import pytest
 
 from clusters import gantry
-from test_members import TWO_REGIONS, site  # noqa: F401
 from waiting import QUICKLY, until
 
 
@@ -82,17 +81,6 @@ def test_the_arn_of_another_region_does_not_reach_the_local_table(regions):
     here.put_item(TableName=own, Item=note)
     assert here.scan(TableName="twin", ConsistentRead=True)["Items"] == [note]
     here.delete_table(TableName="twin")
-
-
-def test_the_arn_of_another_account_reads_with_a_warning(site):  # noqa: F811
-    region = site.start(TWO_REGIONS)["regions"][0]
-    here = boto3.Session("local", "local").client("dynamodb", region["name"], endpoint_url=region["endpoint"])
-    create_table(here, "brought")
-    arn, item = f"arn:aws:dynamodb:{region['name']}:111122223333:table/brought", {"id": {"S": "a"}}
-    here.put_item(TableName="brought", Item=item)
-    assert here.scan(TableName=arn, ConsistentRead=True)["Items"] == [item]
-    site.run("down")
-    assert sum(log.read_text().count("a table ARN of another account") for log in site.data.glob("*/log")) == 1
 
 
 def test_a_table_gets_a_replica_and_loses_it(regions, stream_of):

@@ -1,4 +1,4 @@
-"""Foreign ARNs, and requests at the edge of what the service takes, with and without `validation: strict`."""
+"""Foreign ARNs, and requests at the edge of what the service takes."""
 
 import pytest
 from emulation import code, create, item, outcome, started, stored
@@ -10,14 +10,9 @@ TOO_LARGE = "Item size to update has exceeded the maximum allowed size"
 KEY = item("a")
 
 
-@pytest.fixture(scope="module", params=[False, True], ids=["lenient", "strict"])
-def is_strict(request):
-    return request.param
-
-
 @pytest.fixture(scope="module")
-def cluster(tmp_path_factory, is_strict):
-    yield from started(tmp_path_factory, "validation: strict\n" * is_strict + ONE_NODE)
+def cluster(tmp_path_factory):
+    yield from started(tmp_path_factory, ONE_NODE)
 
 
 @pytest.fixture(scope="module")
@@ -37,7 +32,7 @@ def message(call, **request):
 @pytest.mark.parametrize("place, error", [
     ("eu-west-1:000000000000", "ValidationException"), ("us-east-1:111122223333", "AccessDeniedException"),
 ])
-def test_a_foreign_arn_changes_nothing(client, is_strict, place, error):
+def test_a_foreign_arn_changes_nothing(client, place, error):
     name = create(client)
     client.put_item(TableName=name, Item=KEY)
     arn = f"arn:aws:dynamodb:{place}:table/{name}"
@@ -57,7 +52,7 @@ def test_a_foreign_arn_changes_nothing(client, is_strict, place, error):
         assert code(outcome(call, **request)) == error, call
     assert code(outcome(client.delete_resource_policy, ResourceArn=arn)) == "ValidationException"
     assert stored(client, name) == ["a"]
-    assert code(outcome(client.get_item, Key=KEY, **named)) == (error if is_strict else None)
+    assert code(outcome(client.get_item, Key=KEY, **named)) == error
 
 
 def test_the_region_of_the_client_and_of_dynamodb_local_are_not_foreign(cluster, table):
@@ -70,7 +65,7 @@ def test_the_region_of_the_client_and_of_dynamodb_local_are_not_foreign(cluster,
     ("", 0), (", n = :z", 21), (", m.ab = :z", 27), (", l[0] = :z", 26), (", n = :z - :z", 72),
     (", n = if_not_exists(n, :z)", 76), (" ADD n :z", 21), (" REMOVE abc", 4),
 ])
-def test_each_clause_of_an_update_counts_towards_its_size(client, table, is_strict, clause, charge):
+def test_each_clause_of_an_update_counts_towards_its_size(client, table, clause, charge):
     client.put_item(TableName=table, Item=KEY | {"m": {"M": {}}, "l": {"L": []}})
 
     def update(excess):
@@ -78,12 +73,11 @@ def test_each_clause_of_an_update_counts_towards_its_size(client, table, is_stri
         return {"TableName": table, "Key": KEY, "UpdateExpression": "SET v = :v" + clause, "ExpressionAttributeValues": values}
 
     client.update_item(**update(0))
-    expected = TOO_LARGE if is_strict else None
-    assert message(client.update_item, **update(1)) == expected
-    assert message(client.transact_write_items, TransactItems=[{"Update": update(1)}]) == expected
+    assert message(client.update_item, **update(1)) == TOO_LARGE
+    assert message(client.transact_write_items, TransactItems=[{"Update": update(1)}]) == TOO_LARGE
 
 
-def test_only_strict_validation_refuses_harmless_values(client, table, is_strict):
+def test_mistakes_are_refused_although_their_meaning_is_clear(client, table):
     deep = {"Key": KEY, "ConditionExpression": "d <> :d", "ExpressionAttributeValues": {":d": nested(32)}}
     by_group = {"IndexName": "byGroup", "KeyConditionExpression": "g = :g", "ExpressionAttributeValues": {":g": {"S": "g"}}}
     for call, request, text in [
@@ -94,8 +88,7 @@ def test_only_strict_validation_refuses_harmless_values(client, table, is_strict
         (client.query, by_group | {"ExpressionAttributeValues": {":g": {"S": ""}}}, "empty string value. Key: g"),
         (client.query, by_group | {"FilterExpression": "colour = :g"}, "filter attributes: [colour]"),
     ]:
-        said = message(call, TableName=table, **request)
-        assert text in said if is_strict else said is None
+        assert text in message(call, TableName=table, **request)
 
 
 def test_an_item_that_is_too_long_for_an_index_is_refused(client):
@@ -163,13 +156,13 @@ def test_a_batch_shows_empty_metrics_without_local_indexes(client, table):
     assert client.batch_write_item(RequestItems=writes, ReturnItemCollectionMetrics="SIZE")["ItemCollectionMetrics"] == {}
 
 
-def test_a_second_signature_in_the_url(cluster, is_strict):
+def test_a_second_signature_in_the_url(cluster):
     client = cluster.client()
     client.meta.events.register("before-call", lambda params, **_: params.update(url=params["url"] + "?X-Amz-Algorithm=x"))
-    assert code(outcome(client.list_tables)) == ("InvalidSignatureException" if is_strict else None)
+    assert code(outcome(client.list_tables)) == "InvalidSignatureException"
 
 
-def test_the_provisioned_mode_again_without_units(client, is_strict):
+def test_the_provisioned_mode_again_without_units(client):
     units = {"ProvisionedThroughput": {"ReadCapacityUnits": 1, "WriteCapacityUnits": 1}}
     answer = outcome(client.update_table, TableName=create(client, index=units, **units), BillingMode="PROVISIONED")
-    assert code(answer) == ("ValidationException" if is_strict else None)
+    assert code(answer) == "ValidationException"

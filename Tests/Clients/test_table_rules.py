@@ -15,13 +15,13 @@ INFREQUENT = "STANDARD_INFREQUENT_ACCESS"
 
 
 @pytest.fixture(scope="module")
-def strict(tmp_path_factory):
-    yield from started(tmp_path_factory, "validation: strict" + REGION % "")
+def plain(tmp_path_factory):
+    yield from started(tmp_path_factory, REGION % "")
 
 
 @pytest.fixture(scope="module")
 def slow(tmp_path_factory):
-    """Lenient. A change lasts an hour, but only at the coordinator that made it."""
+    """A change lasts an hour, but only at the coordinator that made it."""
     topology = "tableChangeMs: 3600000\naccessKeys: separate" + REGION % ", {name: c2, port: 0, loops: 1}"
     yield from started(tmp_path_factory, topology)
 
@@ -55,8 +55,8 @@ def without_index(name):
     return {"GlobalSecondaryIndexUpdates": [{"Delete": {"IndexName": name}}]}
 
 
-def test_a_table_and_its_index_remember_their_own_changes_of_throughput(strict):
-    client = strict.client()
+def test_a_table_and_its_index_remember_their_own_changes_of_throughput(plain):
+    client = plain.client()
     table = create(client, index=units(9), **units(9))
     answer = client.update_table(TableName=table, **units(20))["TableDescription"]
     assert (answer["TableStatus"], answer["ProvisionedThroughput"]["ReadCapacityUnits"]) == ("UPDATING", 9)
@@ -69,8 +69,8 @@ def test_a_table_and_its_index_remember_their_own_changes_of_throughput(strict):
     assert set(own) - set(index) == {"LastIncreaseDateTime"} and set(index) - set(own) == {"LastDecreaseDateTime"}
 
 
-def test_strict_validation_enforces_the_default_quotas(strict):
-    client = strict.client()
+def test_the_default_quotas_are_enforced(plain):
+    client = plain.client()
     assert "40001, is above the per table" in refusal(create, client=client, index=units(1), **units(40_001))
     assert "for index byGroup, 40001" in refusal(create, client=client, index=units(1, 40_001), **units(1))
     table = create(client, index=units(1), **units(40_000))
@@ -82,15 +82,8 @@ def test_strict_validation_enforces_the_default_quotas(strict):
     assert "LastUpdateDateTime" in described(client, table)["TableClassSummary"]
 
 
-def test_lenient_validation_has_no_quotas(slow):
-    table = create(slow.client(at=1), index=units(1), **units(50_000))
-    client = slow.client()
-    for name in [INFREQUENT, "STANDARD"] * 2:
-        client.update_table(TableName=table, TableClass=name)
-
-
-def test_each_stream_has_its_own_tags(strict):
-    client = strict.client()
+def test_each_stream_has_its_own_tags(plain):
+    client = plain.client()
     ward, shift = [{"Key": "ward", "Value": "4"}], [{"Key": "shift", "Value": "late"}]
     table = create(client, Tags=ward)
     arns = [described(client, table)[name] for name in ("TableArn", "LatestStreamArn")]
@@ -104,8 +97,8 @@ def test_each_stream_has_its_own_tags(strict):
         assert refusal(client.tag_resource, ResourceArn=arn, Tags=ward).endswith(f"ResourceArn: {arn} not found")
 
 
-def test_refusals_of_table_changes_have_the_words_of_the_service(strict):
-    client = strict.client()
+def test_refusals_of_table_changes_have_the_words_of_the_service(plain):
+    client = plain.client()
     table = create(client, index=units(1), **units(1))
     for change, words in [
         (without_index("other"), f"not found: Index other for table {table}"),
@@ -125,8 +118,8 @@ def test_refusals_of_table_changes_have_the_words_of_the_service(strict):
     assert refusal(client.delete_resource_policy, **policy).endswith(f"7, but table {table} has no associated policy.")
 
 
-def test_refusals_of_arns_and_tags_have_the_words_of_the_service(strict):
-    client = strict.client()
+def test_refusals_of_arns_and_tags_have_the_words_of_the_service(plain):
+    client = plain.client()
     arn = described(client, create(client))["TableArn"]
     for name, words in [
         ("arn:", "Valid ARN format"), (arn.replace("dynamodb", ""), "Valid ARN format"),
@@ -147,8 +140,8 @@ def test_refusals_of_arns_and_tags_have_the_words_of_the_service(strict):
         assert words in refusal(call, **{"ResourceArn": arn} | request)
 
 
-def test_refusals_of_stream_calls_have_the_words_of_the_service(strict):
-    client, streams = strict.client(), strict.client(service="dynamodbstreams")
+def test_refusals_of_stream_calls_have_the_words_of_the_service(plain):
+    client, streams = plain.client(), plain.client(service="dynamodbstreams")
     arn = described(client, create(client))["LatestStreamArn"]
     shard = streams.describe_stream(StreamArn=arn)["StreamDescription"]["Shards"][0]["ShardId"]
     start = {"StreamArn": arn, "ShardId": shard, "ShardIteratorType": "AFTER_SEQUENCE_NUMBER"}
@@ -161,14 +154,14 @@ def test_refusals_of_stream_calls_have_the_words_of_the_service(strict):
     assert refusal(streams.list_streams, Limit=500).endswith("maximum allowed size: 100")
 
 
-def test_a_list_in_place_of_a_name_is_refused_without_words(strict):
-    client = strict.client()
+def test_a_list_in_place_of_a_name_is_refused_without_words(plain):
+    client = plain.client()
     client.meta.events.register("before-call", lambda params, **_: params.update(body=b'{"TableName":[]}'))
     assert outcome(client.describe_table, TableName="any")["Error"] == {"Code": "SerializationException", "Message": ""}
 
 
-def test_only_one_of_several_deletions_of_a_backup_succeeds(strict):
-    client = strict.client()
+def test_only_one_of_several_deletions_of_a_backup_succeeds(plain):
+    client = plain.client()
     arn = client.create_backup(TableName=create(client), BackupName="once")["BackupDetails"]["BackupArn"]
     until(lambda: "AVAILABLE" in str(client.describe_backup(BackupArn=arn)))
     with ThreadPoolExecutor(8) as pool:

@@ -101,10 +101,9 @@ def test_values_at_the_limit_are_taken(raw, shared, value):
     raw.delete_item(TableName=shared, Key=key("v", 1))
 
 
-def test_an_update_compares_with_a_value_that_is_too_deep_to_store(raw, shared):
+def test_an_update_takes_no_value_that_is_too_deep_to_store(raw, shared):
     request = {"TableName": shared, "Key": key("deep", 1), "ExpressionAttributeValues": {":v": nested(32)}}
-    with pytest.raises(raw.exceptions.ConditionalCheckFailedException):
-        raw.update_item(ConditionExpression="a = :v", **request)
+    assert "Nesting Levels" in refused(raw.update_item, ConditionExpression="a = :v", **request)
     assert "Nesting Levels" in refused(raw.update_item, UpdateExpression="SET a = :v", **request)
     assert "Item" not in raw.get_item(TableName=shared, Key=key("deep", 1), ConsistentRead=True)
 
@@ -236,11 +235,11 @@ def test_batches_that_are_none(raw, shared):
                      ExpressionAttributeValues={":b": {"S": "b"}})["Count"] == 0
 
 
-@pytest.fixture(scope="module", params=["lenient", "strict"])
-def mode(request, tmp_path_factory):
+@pytest.fixture(scope="module")
+def own(tmp_path_factory):
+    """Its tables go with the cluster. The topology's `validation` has no effect."""
     region = "{name: us-east-1, shards: 1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}"
-    for cluster in started(tmp_path_factory, f"validation: {request.param}\nregions: [{region}]"):
-        yield cluster.client(), cluster.data / "c1/log", request.param == "strict"
+    yield from started(tmp_path_factory, f"validation: strict\nregions: [{region}]")
 
 
 @pytest.mark.parametrize("word, statement, complaint", [
@@ -248,20 +247,18 @@ def mode(request, tmp_path_factory):
     ("Date", "UPDATE {1} SET name = 1, status = 1 WHERE k = 'a' AND size(k) = 1 AND {0} IS MISSING", "keyword DATE"),
     ("user", "UPDATE {1} SET {0} = 1 WHERE k = 'a'", "Expected identifier for simple path"),
 ])
-def test_a_keyword_as_a_name_is_logged_once_or_refused(mode, word, statement, complaint):
-    client, log, is_strict = mode
+def test_a_keyword_as_a_name_is_refused(own, word, statement, complaint):
+    client = own.client()
     table = create(client, f"of_{word}")
     client.put_item(TableName=table, Item={"k": {"S": "a"}})
     client.execute_statement(Statement=statement.format(f'"{word}"', table))
-    assert f"keyword {word.lower()}" not in log.read_text()
     bare = {"Statement": statement.format(word, table)}
     for answer in (
         outcome(client.execute_statement, **bare),
         outcome(client.execute_transaction, TransactStatements=[bare]),
         client.batch_execute_statement(Statements=[bare])["Responses"][0],
     ):
-        assert complaint in answer["Error"]["Message"] if is_strict else "Error" not in answer
-    assert log.read_text().count(f"keyword {word.lower()}") == (not is_strict)
+        assert complaint in answer["Error"]["Message"]
 
 
 @pytest.mark.parametrize("resource, fitting, wrong, complaint", [
@@ -270,18 +267,15 @@ def test_a_keyword_as_a_name_is_logged_once_or_refused(mode, word, statement, co
     ("TableArn", "*", "s3:Get*", "inconsistent with specified vendor"),
     ("LatestStreamArn", "GetRecords", "dynamodb:GetItem", 'names are invalid: "dynamodb:GetItem"'),
 ])
-def test_an_action_that_does_not_fit_its_resource_is_logged_once_or_refused(mode, resource, fitting, wrong, complaint):
+def test_an_action_that_does_not_fit_its_resource_is_refused(own, resource, fitting, wrong, complaint):
     def policy(*more):
         rule = {"Effect": "Allow", "Principal": {"AWS": "000000000000"}, "Resource": "*"}
         return json.dumps({"Statement": [rule | {"Action": [f"dynamodb:{fitting}", *more]}]})
 
-    client, log, is_strict = mode
-    before, bad = log.read_text().count("DynamoDB refuses it"), policy(*wrong.split())
+    client = own.client()
+    bad = policy(*wrong.split())
     arn = client.describe_table(TableName=create(client))["Table"][resource]
     client.put_resource_policy(ResourceArn=arn, Policy=policy())
-    calls = [lambda: client.put_resource_policy(ResourceArn=arn, Policy=bad)] * 2
+    assert refused(client.put_resource_policy, ResourceArn=arn, Policy=bad).endswith(complaint)
     if resource == "TableArn":
-        calls.append(lambda: create(client, ResourcePolicy=bad))
-    for call in calls:
-        assert refused(call).endswith(complaint) if is_strict else call()
-    assert log.read_text().count("DynamoDB refuses it") - before == (0 if is_strict else len(calls) - 1)
+        assert refused(lambda: create(client, ResourcePolicy=bad)).endswith(complaint)

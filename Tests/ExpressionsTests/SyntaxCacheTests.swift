@@ -9,9 +9,8 @@ import Testing
     for name in ["a", "b"] {
       let given = try context(names: ["#n": name], values: [":v": text(name)])
       var used = given
-      let update = try UpdateExpression.parse(Array("SET #n = ((:v))".utf8), context: &used, cache: cache)
+      let update = try UpdateExpression.parse(Array("SET #n = (:v)".utf8), context: &used, cache: cache)
       #expect(try update == Parse.update("SET \(name) = :v", given))
-      #expect(used.harmlessFault != nil)
       try used.checkAllUsed()
       let condition = try Condition.parse(Array("#n = :v".utf8), role: .condition, context: &used, cache: cache)
       #expect(try condition == Parse.condition("\(name) = :v", given))

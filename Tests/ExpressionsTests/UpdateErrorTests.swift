@@ -79,10 +79,9 @@ internal import Testing
     ("((b))", true), ("((b + c))", true), ("b + ((c))", true), ("list_append(((b)), c)", true), ("(b)", false),
     ("((b) + (c))", false), ("(list_append((b), (c)))", false),
   ])
-  func doubledParenthesesAreHarmless(value: String, areDoubled: Bool) throws {
-    var substitutions = sampleContext()
-    _ = try UpdateExpression.parse(Array("SET a = \(value)".utf8), context: &substitutions)
-    #expect((substitutions.harmlessFault != nil) == areDoubled)
+  func doubledParenthesesAreRefused(value: String, areDoubled: Bool) {
+    let message = refusal { () throws(ExpressionError) in try Parse.update("SET a = \(value)") }
+    #expect(message == (areDoubled ? "Invalid UpdateExpression: The expression has redundant parentheses;" : nil))
   }
 
   @Test("Paths that are written neither overlap nor conflict") func paths() {

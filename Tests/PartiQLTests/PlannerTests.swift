@@ -82,6 +82,8 @@ extension SeededRandom {
 }
 
 @Suite struct PlannerTests {
+  private static let refusedPlans = ["Overlapping", "Filter Expression can only", "Too many decomposed"]
+
   private func rows(_ plan: ReadPlan) -> [Row] {
     switch plan {
     case .scan(let filter): return Row.all.filter { $0.passes(filter) }
@@ -95,11 +97,12 @@ extension SeededRandom {
   }
 
   @Test func plannedReadsSelectWhatWhereSelectsOnceAndInOrder() throws {
-    var (scans, keyed) = (0, 0)
-    for seed in UInt64(1)...2_000 {
+    var (scans, keyed, ordered) = (0, 0, 0)
+    for seed in UInt64(1)...6_000 {
       var random = SeededRandom(seed: seed)
       let clause = seed % 4 == 0 ? random.clause(depth: 3) : random.partition().and(random.clause(depth: 2))
-      if refusal("SELECT * FROM t WHERE \(clause.text)")?.hasPrefix("Overlapping") == true { continue }
+      let select = "SELECT * FROM t WHERE \(clause.text)"
+      if let text = refusal(select), Self.refusedPlans.contains(where: text.hasPrefix) { continue }
       let expected = Row.all.filter(clause.holds)
       let planned = try plan(where: clause.text)
       try #require(rows(planned) == expected, "seed \(seed): \(clause.text)")
@@ -109,22 +112,30 @@ extension SeededRandom {
         continue
       }
       keyed += 1
+      // DynamoDB scans for some of these, and so refuses to order them.
+      if refusal("\(select) ORDER BY pk")?.contains("non-optional hash key") == true { continue }
+      ordered += 1
       let descending = try plan(where: "\(clause.text) ORDER BY pk DESC, sk DESC")
       try #require(rows(descending) == Array(expected.reversed()), "seed \(seed): \(clause.text)")
     }
-    #expect(scans > 200)
-    #expect(keyed > 1_000)
+    #expect(scans > 600)
+    #expect(keyed > 3_000)
+    #expect(ordered > 700)
   }
 
   @Test(arguments: [
     ("pk IN [1, 2] AND sk IN ['a', 'b', 'c']", 6), ("pk = 1 AND (x = 1 OR x = 2)", 1),
     ("pk = 1 AND (sk < 'b' OR sk = 'b' OR sk > 'b')", 3), ("pk = 1 OR x = 1", 0), ("NOT pk = 1", 0),
-    ("pk = 1" + String(repeating: " AND (sk = 'a' OR x = 1)", count: 300), 1),
   ])
   func eachBranchIsOneRead(clause: String, expected: Int) throws {
     var count = 0
     if case .keys(let reads, _) = try plan(where: clause) { count = reads.count }
     #expect(count == expected)
+  }
+
+  @Test func branchesThatMultiplyAreRefusedBeforeTheyAreListed() {
+    let text = "SELECT * FROM t WHERE pk = 1" + String(repeating: " AND (sk = 'a' OR x = 1)", count: 70)
+    #expect(refusal(text)?.hasPrefix("Too many decomposed") == true)
   }
 
   @Test func fiftyPartitionsAreTheLimit() {

@@ -8,10 +8,10 @@ import Testing
 @Suite struct StatementTests {
   @Test func literalsAndParametersBecomeAnItem() throws {
     let statement = try parse(
-      "insert into \"a.b\" value {'s': 'it''s ?', /* ? */ 'l': [-.5e1, NULL, {'b': ?}], 'n': <<2, 1>>}; -- ?",
+      "insert into \"a.b\" value {'s': 'it''s ?', /* ? */ 'l': [-.5e1, NULL, {'b': true}], 'n': <<2, 1>>, 'p': ?}; -- ?",
       [.bool(true)])
     let list = AttributeValue.list([number(-5), .null, .map(item(["b": .bool(true)]))])
-    let expected = item(["s": .text("it's ?"), "l": list, "n": .numberSet([Number(1), Number(2)])])
+    let expected = item(["s": .text("it's ?"), "l": list, "n": .numberSet([Number(1), Number(2)]), "p": .bool(true)])
     #expect(statement.table == "a.b")
     #expect(try ItemPlan(statement, keys, operation: "").keyed == expected)
   }
@@ -86,7 +86,7 @@ import Testing
     for (text, ending) in Self.refusals { #expect(refusal(text)?.hasSuffix(ending) == true, "\(text)") }
   }
 
-  private static let harmless: [(String, String)] = [
+  private static let mistakes: [(String, String)] = [
     ("SELECT * FROM t WHERE a = [1, {'b': ?}]", "Parameter under key root[1].b at 1:37:1"),
     ("SELECT * FROM t WHERE a = <<?>>", "in bags at 1:29:1"),
     ("UPDATE t REMOVE a, b WHERE pk = 1 AND sk = 'a'", "Unexpected token after expression"),
@@ -99,13 +99,10 @@ import Testing
     ("SELECT * FROM t WHERE a = 1" + String(repeating: " OR a = 1", count: 150), "operator count: 301"),
   ]
 
-  @Test func onlyStrictValidationRefusesHarmlessStatements() {
-    for (text, ending) in Self.harmless {
+  @Test func mistakesAreRefusedAlthoughTheirMeaningIsClear() {
+    for (text, ending) in Self.mistakes {
       let parameters = text.contains("?") ? [number(1)] : []
-      var warnings = 0
-      let lenient = refusal(text, parameters, Strictness { _ in warnings += 1 })
-      #expect(lenient == nil && warnings == 1, "\(text)")
-      #expect(refusal(text, parameters, Strictness(isStrict: true))?.hasSuffix(ending) == true, "\(text)")
+      #expect(refusal(text, parameters)?.hasSuffix(ending) == true, "\(text)")
     }
   }
 
@@ -113,8 +110,8 @@ import Testing
     "INSERT INTO t VALUE {'pk': ?, 'sk': 'a'}", "SELECT m[k] FROM t WHERE pk IN [?, 2] AND a NOT IN (?, (1, 2))",
     "SELECT * FROM t WHERE pk = 1 AND NOT sk = 'a' AND NOT (a = 1 OR b = ?)", "SELECT * FROM t WHERE pk = a",
   ])
-  func strictValidationAccepts(text: String) {
-    #expect(refusal(text, [number(1), number(1)], Strictness(isStrict: true)) == nil)
+  func statementsCloseToThoseMistakesAreAccepted(text: String) {
+    #expect(refusal(text, [number(1), number(1)]) == nil)
   }
 
   @Test(arguments: ["(", "NOT ", "[", "{'a':", "<<", "- ", "f(", "a[", "1+", "a="])

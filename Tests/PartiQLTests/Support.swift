@@ -14,13 +14,13 @@ func plan(where clause: String) throws(StatementError) -> ReadPlan {
 }
 
 /// Why parsing or planning refuses the statement.
-func refusal(_ text: String, _ parameters: [AttributeValue] = [], _ strictness: Strictness = Strictness()) -> String? {
+func refusal(_ text: String, _ parameters: [AttributeValue] = []) -> String? {
   do throws(StatementError) {
-    let statement = try PartiQLStatement.parse(Array(text.utf8), parameters: parameters, strictness)
+    let statement = try PartiQLStatement.parse(Array(text.utf8), parameters: parameters)
     if statement.isSelect {
-      _ = try ReadPlan(statement, keys, strictness)
+      _ = try ReadPlan(statement, keys)
     } else {
-      try keys.check(ItemPlan(statement, keys, operation: "ExecuteStatement", strictness).keyed)
+      try keys.check(ItemPlan(statement, keys, operation: "ExecuteStatement").keyed)
     }
     return nil
   } catch {

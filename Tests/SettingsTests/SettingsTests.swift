@@ -44,7 +44,6 @@ private func refusal(_ body: () throws(SettingsError) -> Void) -> String? {
     #expect(try NodeSettings.load(path: try temporary(settings.yaml())) == settings)
   }
 
-  /// A binary that went one step back is strict too.
   @Test func whatNobodyAskedForIsNotWritten() {
     let text = node().yaml()
     for key in NodeTuning.keys.map(\.name) + ["founders", "residency", "residencyKeyFile", "archive"] {
@@ -172,6 +171,18 @@ private func refusal(_ body: () throws(SettingsError) -> Void) -> String? {
     let path = try temporary(settings.yaml().replacing(part, with: changed))
     let refused = refusal { () throws(SettingsError) in _ = try CoordinatorSettings.load(path: path) }
     #expect(refused?.contains(message) == true, "\(refused ?? "accepted")")
+  }
+
+  @Test func validationCanOnlyBeStrict() throws {
+    let settings = CoordinatorSettings(
+      cluster: cluster, region: "us-east-1", name: "c1", listen: "127.0.0.1:8000", admin: "127.0.0.1:9100",
+      nodes: peers)
+    #expect(try CoordinatorSettings.load(path: try temporary(settings.yaml() + "validation: strict\n")) == settings)
+    for (value, ending) in [("lenient", "remove the line"), ("loose", "but is 'loose'")] {
+      let path = try temporary(settings.yaml() + "validation: \(value)\n")
+      let refused = refusal { () throws(SettingsError) in _ = try CoordinatorSettings.load(path: path) }
+      #expect(refused?.hasSuffix(ending) == true, "\(refused ?? "accepted")")
+    }
   }
 
   @Test func everyDefaultIsTheOneOfTheInitializer() throws {

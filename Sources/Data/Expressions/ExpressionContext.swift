@@ -6,8 +6,6 @@ public struct ExpressionContext: Sendable {
   private let values: AttributeMap
   private var nameIsUsed: [Bool]
   private var valueIsUsed: [Bool]
-  /// What DynamoDB refuses in an expression whose meaning is clear.
-  public internal(set) var harmlessFault: ExpressionError?
 
   private struct Name: Sendable {
     var placeholder: [UInt8]

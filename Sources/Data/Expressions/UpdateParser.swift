@@ -21,7 +21,6 @@ struct ParsedUpdate {
   }
 
   var sections: [(name: Section, actions: [Action])] = []
-  var hasRedundantParentheses = false
 }
 
 /// Recursive descent for update expressions:
@@ -42,7 +41,7 @@ struct UpdateParser {
     var isParenthesised = false
   }
 
-  /// After the syntax, it checks reserved words and the limits of paths.
+  /// After the syntax, it checks for doubled parentheses, reserved words and the limits of paths.
   static func parse(_ text: [UInt8]) throws(ExpressionError) -> ParsedUpdate {
     var parser = UpdateParser(cursor: try TokenCursor(text, kind: .update))
     var update = ParsedUpdate()
@@ -52,7 +51,7 @@ struct UpdateParser {
       repeat { actions.append(try parser.action(section)) } while parser.cursor.take(.comma)
       update.sections.append((section, actions))
     } while parser.cursor.current.kind != .end
-    update.hasRedundantParentheses = parser.hasRedundantParentheses
+    if parser.hasRedundantParentheses { throw ExpressionKind.update.redundantParentheses }
     for action in update.sections.lazy.flatMap(\.actions) {
       try action.path.checkReservedWords(.update)
       for operand in action.operands { try operand.checkReservedWords(.update) }

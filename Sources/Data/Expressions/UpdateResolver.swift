@@ -9,7 +9,6 @@ struct UpdateResolver {
     _ text: [UInt8], context: inout ExpressionContext, cache: SyntaxCache?
   ) throws(ExpressionError) -> UpdateExpression {
     let parsed = if let cache { try cache.update(text) } else { try UpdateParser.parse(text) }
-    if parsed.hasRedundantParentheses { context.harmlessFault = kind.redundantParentheses }
     var resolver = UpdateResolver(context: context)
     let expression = try resolver.resolve(parsed)
     context = resolver.context

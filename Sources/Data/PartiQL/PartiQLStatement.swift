@@ -37,10 +37,8 @@ public struct PartiQLStatement: Sendable {
   ///   - text: in UTF-8. The caller bounds it by ``StatementLimits/lengthMax``.
   ///   - parameters: one for each `?`. Further ones are ignored, as in the service.
   /// - Throws: first a syntax error anywhere, then too few parameters, then what the dialect does not have.
-  public static func parse(
-    _ text: [UInt8], parameters: [AttributeValue], _ strictness: Strictness = Strictness()
-  ) throws(StatementError) -> PartiQLStatement {
-    var parser = Parser(try StatementLexer.tokens(of: text), parameters, strictness)
+  public static func parse(_ text: [UInt8], parameters: [AttributeValue]) throws(StatementError) -> PartiQLStatement {
+    var parser = Parser(try StatementLexer.tokens(of: text), parameters)
     let parsed: ParsedStatement = try parser.statement()
     guard parser.parametersUsed <= parameters.count else {
       throw StatementError("Number of parameters in request and statement don't match.")
@@ -49,15 +47,10 @@ public struct PartiQLStatement: Sendable {
       throw StatementError("The parameters of a statement cannot exceed \(StatementLimits.parameterBytesMax) bytes")
     }
     let statement = try parsed.resolved()
-    if parser.parametersUsed < parameters.count {
-      strictness.warn("A PartiQL statement has more parameters than ? marks")
-    }
-    if !parameters.isEmpty { try parsed.checkPlacesOfParameters(strictness) }
+    if !parameters.isEmpty { try parsed.checkPlacesOfParameters() }
     if let count = statement.condition?.operatorCount, count > ExpressionLimits.operatorsMax {
-      try strictness.tolerate(
-        StatementError(
-          "The expression contains too many operators; operator count: \(ExpressionLimits.operatorsMax + 1)"),
-        "more than \(ExpressionLimits.operatorsMax) operators in a PartiQL condition")
+      throw StatementError(
+        "The expression contains too many operators; operator count: \(ExpressionLimits.operatorsMax + 1)")
     }
     return statement
   }

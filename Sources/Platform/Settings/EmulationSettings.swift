@@ -2,7 +2,6 @@
 public struct EmulationSettings: Equatable, Sendable {
   public var throttles: Bool = false
   public var separatesAccessKeys: Bool = false
-  public var isStrict = false
   public var imitatesLocal = false
   public var autoScalingDelayMs = Self.autoScalingDelayMsDefault
   public var tableChangeMs = 0
@@ -32,8 +31,7 @@ public struct EmulationSettings: Equatable, Sendable {
     "exportPeriodMsMin", .integer(unit: "milliseconds", 0...86_400_000), default: "\(exportPeriodMsMinDefault)",
     "The shortest period of an incremental export, as in DynamoDB; 0: no limit.")
   public static let validationKey = SettingKey(
-    "validation", .choice(["lenient", "strict"]), default: "lenient",
-    "With 'strict', harmless requests that Amazon refuses are refused too. With 'lenient', the log warns of them.")
+    "validation", .choice(["strict"]), default: "strict", "Has no effect: every cluster refuses what Amazon refuses.")
   public static let tableChangeKey = SettingKey(
     "tableChangeMs", .integer(unit: "milliseconds", 0...3_600_000), default: "0",
     "How long a table or index stays CREATING, UPDATING or DELETING after a change, to test code that must wait.")
@@ -51,9 +49,13 @@ public struct EmulationSettings: Equatable, Sendable {
   public init() {}
 
   public init(_ section: SettingsSection) throws(SettingsError) {
+    if try section.text("validation") == "lenient" {
+      throw section.refusal(
+        of: "validation", "cannot be lenient: every cluster refuses what Amazon refuses; remove the line")
+    }
+    _ = try section.choice("validation")
     throttles = try section.choice("throttling") == "real"
     separatesAccessKeys = try section.choice("accessKeys") == "separate"
-    isStrict = try section.choice("validation") == "strict"
     tableChangeMs = try section.integer("tableChangeMs")
     slowCallShare = try section.decimal("slowCallShare")
     slowCallMs = try section.integer("slowCallMs")
@@ -62,17 +64,17 @@ public struct EmulationSettings: Equatable, Sendable {
     exportPeriodMsMin = try section.integer("exportPeriodMsMin")
   }
 
-  /// Leaves defaults out, because earlier releases refuse these keys.
   var yaml: String {
-    let period: String =
-      exportPeriodMsMin == Self.exportPeriodMsMinDefault ? "" : "exportPeriodMsMin: \(exportPeriodMsMin)\n"
-    let delay =
-      autoScalingDelayMs == Self.autoScalingDelayMsDefault ? "" : "autoScalingDelayMs: \(autoScalingDelayMs)\n"
-    let strict = isStrict ? "validation: strict\n" : ""
-    let change = tableChangeMs == 0 ? "" : "tableChangeMs: \(tableChangeMs)\n"
-    let local = imitatesLocal ? "imitateLocal: true\n" : ""
-    let slow = slowCallShare == 0 ? "" : "slowCallShare: \(slowCallShare)\nslowCallMs: \(slowCallMs)\n"
-    return (throttles ? "throttling: real\n" : "") + (separatesAccessKeys ? "accessKeys: separate\n" : "") + period
-      + delay + strict + change + local + slow
+    """
+    throttling: \(throttles ? "real" : "off")
+    accessKeys: \(separatesAccessKeys ? "separate" : "shared")
+    exportPeriodMsMin: \(exportPeriodMsMin)
+    autoScalingDelayMs: \(autoScalingDelayMs)
+    tableChangeMs: \(tableChangeMs)
+    imitateLocal: \(imitatesLocal)
+    slowCallShare: \(slowCallShare)
+    slowCallMs: \(slowCallMs)
+
+    """
   }
 }

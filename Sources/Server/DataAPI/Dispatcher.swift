@@ -53,8 +53,7 @@ final class Dispatcher: HTTPResponder {
       return resetRoute?.respond(to: request) { reply.send($0) } ?? reply.send(ResetRoute.absent)
     }
     if request.head.uri != "/", request.isSignedTwice {
-      if service.isStrict { return exchange(.other, request, reply.send).fail(APIError(.invalidSignature, nil)) }
-      service.warnOnce("DynamoDB refuses a request that is signed in both its URL and its headers")
+      return exchange(.other, request, reply.send).fail(APIError(.invalidSignature, nil))
     }
     guard let gate, request.method == .POST else { return respond(to: request) { reply.send($0) } }
     gate.take(GatedCall(request, reply, self))

@@ -15,11 +15,9 @@ public struct EdgeConfiguration: Sendable {
   /// How long after a change of a table's time to live the next one is refused.
   public var timeToLiveIntervalMs: UInt64
   public var limits: HTTPLimits
-  /// Refuses harmless requests that Amazon refuses.
-  public var isStrict = false
   /// How long a change of a table is shown as under way.
   public var tableChangeMs: UInt64 = 0
-  /// Answers a GET as DynamoDB Local does.
+  /// As in DynamoDB Local, a GET is answered with 400, and the quotas of an account do not apply.
   public var imitatesLocal = false
   /// UpdateTable waits a while for the indexes that it adds.
   public var awaitsNewIndexes = false

@@ -67,8 +67,7 @@ public final class EdgeServer: Sendable {
       }
       service.warnOnce = { text in if warnings.withLock({ $0.insert(text).inserted }) { warn(text) } }
       service.quorumRegions = configuration.quorumRegions
-      service.isStrict = configuration.isStrict
-      service.enforcesQuotas = configuration.isStrict && !configuration.imitatesLocal
+      service.enforcesQuotas = !configuration.imitatesLocal
       service.transitions = transitions
       service.awaitsNewIndexes = configuration.awaitsNewIndexes
       service.backsUp = configuration.backsUp

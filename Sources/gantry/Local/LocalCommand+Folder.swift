@@ -48,7 +48,6 @@ extension LocalCommand {
               timeToLiveIntervalMs: 0
               corsOrigins: \(JSONValue.array(origins.map { .text($0) }).compact)
       imitateLocal: true
-      validation: strict
       accessKeys: \(sharedDb ? "shared" : "separate")
       nodeSettings:
         journalSegmentBytes: 8388608

@@ -92,6 +92,12 @@ def test_calls_take_no_proxy(orders: None, gantry: Gantry) -> None:
     assert shop.count() == 1
 
 
+def test_what_amazon_refuses_is_refused(gantry: Gantry) -> None:
+    shop.create()
+    with pytest.raises(ClientError, match=r"ValidationException.*redundant parentheses"):
+        shop.client.update_item(TableName="orders", Key={"id": {"S": "1"}}, UpdateExpression="SET a = ((b))")
+
+
 def test_a_child_process_gets_the_cluster_and_no_real_credentials(gantry: Gantry) -> None:
     code: str = "import json, os; print(json.dumps({k: v for k, v in os.environ.items() if k[:4] == 'AWS_'}))"
     seen: dict[str, str] = json.loads(subprocess.check_output([sys.executable, "-c", code]))

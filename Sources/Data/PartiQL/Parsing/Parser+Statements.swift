@@ -125,9 +125,8 @@ extension Parser {
         let target: DocumentPath = try path()
         if sets { try expect("=") }
         parsed.changes.append((target, sets ? try expression() : nil))
-        if !sets, current.spelling == "," {
-          try strictness.tolerate(.leftover, "several paths after one PartiQL REMOVE: repeat REMOVE for each")
-        }
+        // One REMOVE takes one path.
+        if !sets, current.spelling == "," { throw .leftover }
       } while take(",")
     }
     guard !parsed.changes.isEmpty else { throw .malformed("Expected data manipulation") }

@@ -9,14 +9,12 @@ struct Parser {
 
   private let tokens: [StatementToken]
   private let parameters: [AttributeValue]
-  let strictness: Strictness
   private var offset: Int = 0
   private(set) var parametersUsed: Int = 0
   /// Of the recursion. Parentheses add to it, but not to the depth of the tree.
   var depth: Int = 0
 
-  init(_ tokens: [StatementToken], _ parameters: [AttributeValue], _ strictness: Strictness) {
-    self.strictness = strictness
+  init(_ tokens: [StatementToken], _ parameters: [AttributeValue]) {
     self.tokens = tokens
     self.parameters = parameters
   }
@@ -45,11 +43,7 @@ struct Parser {
 
   /// - Parameter complaint: what the service says if there is no name in this place.
   mutating func name(or complaint: String) throws(StatementError) -> [UInt8] {
-    guard current.isName else { throw .malformed(complaint) }
-    if UnusedKeywords.all.contains(current.spelling) {
-      try strictness.tolerate(
-        .malformed(complaint), "the PartiQL keyword \(current.spelling) as a name: put it in double quotes")
-    }
+    guard current.isName, !UnusedKeywords.all.contains(current.spelling) else { throw .malformed(complaint) }
     return advance().bytes
   }
 

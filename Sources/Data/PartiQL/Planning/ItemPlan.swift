@@ -9,11 +9,9 @@ public struct ItemPlan: Sendable {
   public private(set) var condition: Condition?
 
   /// - Parameter operation: the name of the API operation, for messages.
-  public init(
-    _ statement: PartiQLStatement, _ keys: SourceKeys, operation: String, _ strictness: Strictness = Strictness()
-  ) throws(StatementError) {
+  public init(_ statement: PartiQLStatement, _ keys: SourceKeys, operation: String) throws(StatementError) {
     let anyKey: DocumentPath = DocumentPath(name: keys.partition.name)
-    let rest: [Condition.Node]? = try takeKey(statement, keys, strictness)
+    let rest: [Condition.Node]? = try takeKey(statement, keys)
     switch (statement.action, rest) {
     case (.insert(let item), _):
       keyed = item
@@ -34,7 +32,7 @@ public struct ItemPlan: Sendable {
 
   /// Returns the other terms of `WHERE`; nil if it does not give the whole key.
   private mutating func takeKey(
-    _ statement: PartiQLStatement, _ keys: SourceKeys, _ strictness: Strictness
+    _ statement: PartiQLStatement, _ keys: SourceKeys
   ) throws(StatementError) -> [Condition.Node]? {
     guard let whole = statement.condition else { return nil }
     try keys.checkScalar(in: whole, ofRead: statement.isSelect)
@@ -47,8 +45,7 @@ public struct ItemPlan: Sendable {
           "Multiple conditions on same key \(key.name.text). Only single item Update/Insert/Delete are supported")
       }
       if !statement.isSelect, !rest.contains(where: { $0.isEquality && $0.value(of: key) == value }) {
-        try strictness.tolerate(
-          statement.isExists ? .checkWithoutItem : .writeWithoutKey, "IN for the key of a PartiQL write: use =")
+        throw statement.isExists ? .checkWithoutItem : .writeWithoutKey
       }
       keyed[key.name] = value
       rest.removeAll { $0.value(of: key) == value }

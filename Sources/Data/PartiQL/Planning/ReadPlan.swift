@@ -12,17 +12,12 @@ public enum ReadPlan: Sendable {
     "Must have at least one non-optional hash key condition in WHERE clause when using ORDER BY clause.")
 
   /// - Throws: key values of a wrong type, branches that overlap, too many reads, and an order that keys cannot give.
-  public init(_ statement: PartiQLStatement, _ keys: SourceKeys, _ strictness: Strictness = Strictness())
-    throws(StatementError)
-  {
+  public init(_ statement: PartiQLStatement, _ keys: SourceKeys) throws(StatementError) {
     for term in statement.order where !keys.all.contains(where: { $0.name == term.name }) {
       throw StatementError("Attribute \(term.name.text) in ORDER BY clause must be part of the primary key")
     }
-    if let condition = statement.condition, let reads = try Self.reads(condition, keys, strictness) {
-      if reads[0].replacesScan, !statement.order.isEmpty {
-        try strictness.tolerate(
-          Self.orderedScan, "PartiQL's ORDER BY unless the sort key has at most one range: use BETWEEN")
-      }
+    if let condition = statement.condition, let reads = try Self.reads(condition, keys) {
+      if reads[0].replacesScan, !statement.order.isEmpty { throw Self.orderedScan }
       self = try Self.ordered(reads, by: statement.order, keys)
     } else if statement.order.isEmpty {
       self = .scan(filter: statement.condition.map { Condition($0) })
@@ -33,19 +28,16 @@ public enum ReadPlan: Sendable {
     }
   }
 
-  private static func reads(_ condition: Condition.Node, _ keys: SourceKeys, _ strictness: Strictness)
-    throws(StatementError) -> [KeyRead]?
-  {
+  private static func reads(_ condition: Condition.Node, _ keys: SourceKeys) throws(StatementError) -> [KeyRead]? {
     try keys.checkScalar(in: condition, ofRead: true)
     guard let branches = condition.branches(keys) else {
-      guard let reads = try readsOfPartitions(condition, keys, replacingScan: false) else { return nil }
-      try strictness.tolerate(tooManyReads, "a PartiQL SELECT of more than \(StatementLimits.readsMax) keys or ranges")
-      return reads
+      guard partitions(of: condition, keys) == nil else { throw tooManyReads }
+      return nil
     }
     var reads: [KeyRead] = []
     for branch in branches {
       guard let read = try KeyRead.ofBranch(branch, keys) else {
-        return try readsOfPartitions(condition, keys, replacingScan: serviceScans(branches, keys, strictness))
+        return try readsOfPartitions(condition, keys, replacingScan: serviceScans(branches, keys))
       }
       reads.append(read)
     }
@@ -64,29 +56,29 @@ public enum ReadPlan: Sendable {
   }
 
   /// For branches that are not all key conditions. If the service does not scan, it finds a key in a filter.
-  private static func serviceScans(
-    _ branches: [[Condition.Node]], _ keys: SourceKeys, _ strictness: Strictness
-  ) throws(StatementError) -> Bool {
+  private static func serviceScans(_ branches: [[Condition.Node]], _ keys: SourceKeys) throws(StatementError) -> Bool {
     for branch in branches where (try? KeyRead.ofBranch(branch.filter { !$0.isAlwaysFilter }, keys)) == nil {
       return true
     }
     let filters = Condition.Node.all(branches.joined().filter(\.isAlwaysFilter))
     if let key = keys.all.first(where: filters.mentions) {
-      try strictness.tolerate(
-        StatementError(
-          "Filter Expression can only contain non-primary key attributes: Primary key attribute: \(key.name.text)"),
-        "a PartiQL query that compares a key with an attribute, or has it in a negated group")
+      throw StatementError(
+        "Filter Expression can only contain non-primary key attributes: Primary key attribute: \(key.name.text)")
     }
     return false
+  }
+
+  /// Nil if the condition needs a scan.
+  private static func partitions(of condition: Condition.Node, _ keys: SourceKeys) -> [AttributeValue]? {
+    guard let values = condition.possibleValues(of: keys.partition)?.distinct else { return nil }
+    return values.allSatisfy(keys.partition.fits) ? values : nil
   }
 
   /// For conditions such as `pk = 1 AND sk <> 2`: one read for each partition, with the whole condition as its filter.
   private static func readsOfPartitions(
     _ condition: Condition.Node, _ keys: SourceKeys, replacingScan: Bool
   ) throws(StatementError) -> [KeyRead]? {
-    guard let partitions = condition.possibleValues(of: keys.partition)?.distinct,
-      partitions.allSatisfy(keys.partition.fits)
-    else { return nil }
+    guard let partitions = partitions(of: condition, keys) else { return nil }
     guard partitions.count <= StatementLimits.readsMax else { throw tooManyReads }
     var ranges: [SortCondition] = []
     if let sort = keys.sort {

@@ -2,15 +2,14 @@ internal import Items
 
 /// DynamoDB takes `?` only for a whole operand, or for a whole attribute of a new item.
 extension ParsedStatement {
-  func checkPlacesOfParameters(_ strictness: Strictness) throws(StatementError) {
+  func checkPlacesOfParameters() throws(StatementError) {
     var parts = ([condition] + changes.map { $0.value }).compactMap { $0 }
     if case .insert(let item, _) = verb {
-      if item.isParameter { try strictness.tolerate(item.notAnItem, "? as a whole PartiQL item: write {'id': ?}") }
+      if item.isParameter { throw item.notAnItem }
       parts = item.children
     }
     for part in parts {
-      guard let refusal = part.nestedParameter(at: "root") else { continue }
-      try strictness.tolerate(refusal, "? within a PartiQL list, map or set: make the whole value a parameter")
+      if let refusal = part.nestedParameter(at: "root") { throw refusal }
     }
   }
 }

@@ -68,13 +68,28 @@ struct TableBlueprint: Sendable {
   private var localIndexes: [JSONValue] { json["LocalSecondaryIndexes"]?.elements ?? [] }
   private var vectorIndexes: [JSONValue] { json["VectorIndexes"]?.elements ?? [] }
 
+  /// AWS's default quota for a table or index. A target may refuse more, although the source has it.
+  private static let quotaUnits = 40_000
+
+  private static func exceedsQuota(_ units: JSONValue?) -> Bool { units?.integer ?? 0 > quotaUnits }
+
+  private var exceedsQuota: Bool {
+    let throughputs = ([json] + globalIndexes).compactMap { $0["ProvisionedThroughput"] }
+    return throughputs.flatMap { [$0["ReadCapacityUnits"], $0["WriteCapacityUnits"]] }.contains(
+      where: Self.exceedsQuota)
+  }
+
   /// The request of `CreateTable`. The stream and the time to live follow when the copy is complete.
   func creation(as name: String, tags: [JSONValue]) -> JSONValue {
     func list(_ elements: [JSONValue]) -> JSONValue? { elements.isEmpty ? nil : .array(elements) }
     func capacity(_ part: JSONValue) -> JSONValue? {
       guard isProvisioned, let units: JSONValue = part["ProvisionedThroughput"] else { return nil }
+      func limited(_ figure: JSONValue?) -> JSONValue? {
+        Self.exceedsQuota(figure) ? .integer(Self.quotaUnits) : figure
+      }
       return JSONValue(fields: [
-        "ReadCapacityUnits": units["ReadCapacityUnits"], "WriteCapacityUnits": units["WriteCapacityUnits"],
+        "ReadCapacityUnits": limited(units["ReadCapacityUnits"]),
+        "WriteCapacityUnits": limited(units["WriteCapacityUnits"]),
       ])
     }
     func index(_ part: JSONValue) -> JSONValue {
@@ -134,6 +149,7 @@ struct TableBlueprint: Sendable {
         "limits of on-demand throughput",
         json["OnDemandThroughput"]?.fields.contains { $0.value.integer ?? 0 > 0 } == true
       ),
+      ("throughput above \(Self.quotaUnits) units", exceedsQuota),
       ("the resource policy", policy?["Policy"]?.text != nil),
       ("point-in-time recovery", recovery?["PointInTimeRecoveryStatus"]?.text == "ENABLED"),
     ]

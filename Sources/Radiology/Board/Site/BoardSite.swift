@@ -74,6 +74,7 @@ struct BoardSite: Sendable {
 
   private func timeline(_ body: JSONValue) async -> HTTPAnswer {
     guard let id: String = body["id"]?.text else { return Self.refusal(400, "The patient's id is missing.") }
+    guard id.utf8.count <= BoardLimits.keyBytesMax else { return Self.refusal(400, "The patient's id is too long.") }
     return Self.read(try? await queries.timeline(of: id, withVersions: body["versions"]?.bool == true))
   }
 

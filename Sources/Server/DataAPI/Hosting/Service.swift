@@ -20,9 +20,8 @@ package final class Service {
   package let timer: ((Int64, @escaping () -> Void) -> Void)?
   /// Logs a text the first time that the process meets it. The texts must come from a bounded set.
   package var warnOnce: (String) -> Void = { _ in }
-  /// Refuses harmless requests that Amazon refuses.
-  package var isStrict = false
-  package var enforcesQuotas = false
+  /// False in `gantry local`, because DynamoDB Local has no quotas.
+  package var enforcesQuotas = true
   /// Nil unless changes of tables are made to last.
   package var transitions: TableTransitions?
   package var awaitsNewIndexes = false
@@ -63,7 +62,6 @@ package final class Service {
     timeToLiveIntervalMs = service.timeToLiveIntervalMs
     timer = service.timer
     warnOnce = service.warnOnce
-    isStrict = service.isStrict
     enforcesQuotas = service.enforcesQuotas
     transitions = service.transitions
     awaitsNewIndexes = service.awaitsNewIndexes

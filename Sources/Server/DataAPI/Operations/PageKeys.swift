@@ -29,20 +29,15 @@ extension ReadSource {
     return index.layout.row(partition ?? all(index.layout.partition), all(index.layout.sort), base: item)
   }
 
-  /// No item has an empty key, but a page can begin there.
   func checkNotEmpty(start: EncodedItem?, _ exchange: Exchange) throws(APIError) {
     guard let start else { return }
-    do throws(APIError) {
-      for key in keyAttributes {
-        guard let value = start.attribute(key.name) else { continue }
-        // The service's Scan names an index even for a key of the table.
-        if exchange.operation == .scan, let name = (index ?? table.indexes.first)?.name {
-          try KeyChecks.checkNotEmpty(value, key, ofIndex: name)
-        }
-        try KeyChecks.checkNotEmpty(value, key)
+    for key in keyAttributes {
+      guard let value = start.attribute(key.name) else { continue }
+      // The service's Scan names an index even for a key of the table.
+      if exchange.operation == .scan, let name = (index ?? table.indexes.first)?.name {
+        try KeyChecks.checkNotEmpty(value, key, ofIndex: name)
       }
-    } catch {
-      try exchange.service.tolerate(error, "DynamoDB refuses an empty value in ExclusiveStartKey: leave the key out")
+      try KeyChecks.checkNotEmpty(value, key)
     }
   }
 

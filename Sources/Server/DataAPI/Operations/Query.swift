@@ -16,7 +16,7 @@ enum Query {
     let filterName = request.legacy?.filter?.parameterName ?? "Filter Expression"
     exchange.performRead(on: table, read) { (source) throws(APIError) in
       let key = try bind(conditions, request.exclusiveStartKey, source)
-      try checkSizes(key, exchange.service)
+      try checkSizes(key)
       try source.checkNotEmpty(start: request.exclusiveStartKey, exchange)
       var (lower, upper) = source.bounds(key)
       if let start = request.exclusiveStartKey {
@@ -28,7 +28,8 @@ enum Query {
         }
       }
       try checkFilter(read.expressions.filter, filterName, source)
-      try checkHarmless(key, read.expressions.filter, source, exchange.service)
+      try KeyChecks.checkNotEmpty(key.partition[0], source.index?.layout.partition[0] ?? source.table.key.partition)
+      try checkProjected(read.expressions.filter, source)
       try read.checkSelection(source)
       try read.expressions.checkScalarKeys(source.table)
       // Nothing lies between; the range must not be inside out.
@@ -67,28 +68,18 @@ enum Query {
   }
 
   /// Of the two bounds of BETWEEN only the longer one counts.
-  private static func checkSizes(_ key: KeyCondition, _ service: Service) throws(APIError) {
+  private static func checkSizes(_ key: KeyCondition) throws(APIError) {
     var sizes = KeySizes()
     for value in key.partition { sizes.add(partition: value.sizeBytes) }
     for value in key.leading { sizes.add(sort: value.sizeBytes) }
     sizes.add(sort: key.sort?.operands.lazy.map(\.sizeBytes).max() ?? 0)
-    guard let fault = sizes.fault else { return }
-    try service.tolerate(.invalid(fault), "DynamoDB refuses a Query with a value that is too long for a key")
+    if let fault = sizes.fault { throw .invalid(fault) }
   }
 
-  private static func checkHarmless(
-    _ key: KeyCondition, _ filter: Condition?, _ source: ReadSource, _ service: Service
-  ) throws(APIError) {
-    do throws(APIError) {
-      try KeyChecks.checkNotEmpty(key.partition[0], source.index?.layout.partition[0] ?? source.table.key.partition)
-    } catch {
-      try service.tolerate(error, "DynamoDB refuses a Query for an empty partition key")
-    }
+  private static func checkProjected(_ filter: Condition?, _ source: ReadSource) throws(APIError) {
     guard let index = source.index, let filter else { return }
     let missing: [[UInt8]] = index.unprojected(filter.referencedTopLevelNames)
-    if missing.isEmpty { return }
-    try service.tolerate(
-      .unprojectedFilter(missing, of: index), "DynamoDB refuses a Query that filters on an attribute its index lacks")
+    guard missing.isEmpty else { throw .unprojectedFilter(missing, of: index) }
   }
 
   /// A query goes on from any key that its condition allows, unless nothing can follow there. The service looks at the sort

@@ -11,9 +11,8 @@ enum UpdateItem {
     try request.checkParameterMix()
     try request.checkValues()
     guard let key = request.key else { fatalError("A required member is missing after its check.") }
-    if exchange.service.isStrict { try request.checkNestingOfOperands() }
+    try request.checkNestingOfOperands()
     let expressions = try ParsedExpressions(request, cache: exchange.service.syntaxCache)
-    try expressions.checkHarmless(exchange.service)
     let update = expressions.update ?? .nothing
     let returns = WriteReturns(request, update: update)
     exchange.declare([RequestedAccess("UpdateItem", table: table, writing: key, request, expressions)])
@@ -21,7 +20,7 @@ enum UpdateItem {
       let row = try KeyChecks.rowKey(ofKey: key, table)
       try checkLeavesKey(alone: update, table)
       try checkIndexKeys(update, table)
-      if request.updateExpression != nil { try checkSize(update, exchange.service) }
+      if request.updateExpression != nil { try checkSize(update) }
       return ItemWrite(
         key: row, action: .update(update, key: key), condition: expressions.condition,
         returns: returns.images(of: table))
@@ -29,11 +28,8 @@ enum UpdateItem {
   }
 
   /// Whatever the item has: a value that it does not take in the end counts too.
-  static func checkSize(_ update: UpdateExpression, _ service: Service) throws(APIError) {
-    guard update.chargedBytes > ItemSize.bytesMax else { return }
-    guard update.writtenBytes <= ItemSize.bytesMax else { throw ItemChecks.updateTooLarge }
-    try service.tolerate(
-      ItemChecks.updateTooLarge, "DynamoDB refuses an update that is this close to 400 KB: make its values smaller")
+  static func checkSize(_ update: UpdateExpression) throws(APIError) {
+    guard update.chargedBytes <= ItemSize.bytesMax else { throw ItemChecks.updateTooLarge }
   }
 
   static func checkLeavesKey(alone update: UpdateExpression, _ table: TableHandle) throws(APIError) {

@@ -26,7 +26,7 @@ final class BatchExecuteStatement {
     for (position, input) in list.inputs.enumerated() {
       do throws(APIError) {
         if input.isBlank { throw APIError.validation("The statement was empty.") }
-        members[position] = ItemStatement(try input.parsed(by: exchange.service), input, capacity)
+        members[position] = ItemStatement(try input.parsed(), input, capacity)
       } catch {
         outcomes[position].error = error
       }
@@ -92,11 +92,9 @@ final class BatchExecuteStatement {
         sums.append(part)
       }
     }
-    if exchange.service.isStrict {
-      // The service reports nothing for a table on which every statement failed.
-      sums.removeAll { $0.units == 0 }
-      if sums.isEmpty { return }
-    }
+    // The service reports nothing for a table on which every statement failed.
+    sums.removeAll { $0.units == 0 }
+    if sums.isEmpty { return }
     writer.key("ConsumedCapacity")
     writer.beginArray()
     for sum in sums { sum.write(capacity, to: &writer) }

@@ -14,7 +14,7 @@ struct ExecuteStatement {
   static func run(_ body: UnsafeBufferPointer<UInt8>, _ exchange: Exchange) throws(APIError) {
     let request: ExecuteStatement = try parse(body)
     if let explained = Explanation.subject(of: request.input) { return try Explanation.run(explained, exchange) }
-    let statement: PartiQLStatement = try request.input.parsed(by: exchange.service)
+    let statement: PartiQLStatement = try request.input.parsed()
     exchange.declare([RequestedAccess(statement, request.input, request.capacity)])
     if statement.isSelect { return SelectRun(statement, request, exchange).start() }
     guard request.nextToken == nil else { throw PageToken.mismatch }

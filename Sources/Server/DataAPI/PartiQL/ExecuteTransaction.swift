@@ -20,7 +20,7 @@ struct ExecuteTransaction {
     if let fault = list.inputs.compactMap(\.parameterFault).first { throw fault }
     let parsed: [Result<ItemStatement, APIError>] = list.inputs.map { input in
       Result { () throws(APIError) in
-        ItemStatement(try input.parsed(by: exchange.service, inTransaction: true), input, list.capacity)
+        ItemStatement(try input.parsed(inTransaction: true), input, list.capacity)
       }
     }
     exchange.declare(parsed.compactMap { try? $0.get().access })

@@ -31,7 +31,7 @@ struct Explanation {
   }
 
   static func run(_ input: StatementInput, _ exchange: Exchange) throws(APIError) {
-    let statement: PartiQLStatement = try input.parsed(by: exchange.service, inTransaction: true)
+    let statement: PartiQLStatement = try input.parsed(inTransaction: true)
     exchange.declare([RequestedAccess(statement, input, .none)])
     exchange.whenKnown(index: statement.index, of: statement.table) {
       exchange.withTables([statement.table]) { (tables) throws(APIError) in
@@ -41,9 +41,7 @@ struct Explanation {
         explanation.note("index", statement.index.map { .text($0) } ?? .null)
         explanation.note("shardCount", .number(Number(shards.shards.count)))
         if statement.isSelect {
-          explanation.describe(
-            try SelectPlan(statement, tables[0], consistent: input.consistentRead, exchange.service.statementStrictness)
-          )
+          explanation.describe(try SelectPlan(statement, tables[0], consistent: input.consistentRead))
         } else {
           try explanation.describe(ItemStatement(statement, input, .none), tables[0])
         }

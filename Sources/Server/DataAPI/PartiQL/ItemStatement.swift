@@ -30,8 +30,7 @@ struct ItemStatement {
   func plan(_ table: TableHandle, _ exchange: Exchange) throws(APIError) -> ItemPlan {
     let keys: SourceKeys = try statement.source(in: table).keys
     return try APIError.ofStatement { () throws(StatementError) -> ItemPlan in
-      let plan = try ItemPlan(
-        statement, keys, operation: exchange.operation.rawValue, exchange.service.statementStrictness)
+      let plan = try ItemPlan(statement, keys, operation: exchange.operation.rawValue)
       // A key of a wrong type cancels a transaction instead.
       if exchange.operation != .executeTransaction { try keys.check(plan.keyed) }
       return plan

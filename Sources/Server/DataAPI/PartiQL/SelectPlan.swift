@@ -30,8 +30,7 @@ struct SelectPlan {
   /// At least one, in the order of the result.
   private(set) var steps: [Step] = []
 
-  init(_ statement: PartiQLStatement, _ table: TableHandle, consistent: Bool, _ strictness: Strictness) throws(APIError)
-  {
+  init(_ statement: PartiQLStatement, _ table: TableHandle, consistent: Bool) throws(APIError) {
     let source: ReadSource = try statement.source(in: table)
     if source.index?.isLocal == false, consistent {
       throw .validation("Strongly consistent read is not supported on Global Secondary Indexes")
@@ -41,7 +40,7 @@ struct SelectPlan {
     self.source = source
     pages = try PageRead(ItemRequest(consistentRead: consistent)) { () throws(APIError) in }
     pages.wantsAll = source.index?.unprojected(names).isEmpty == false
-    switch try APIError.ofStatement({ () throws(StatementError) in try ReadPlan(statement, source.keys, strictness) }) {
+    switch try APIError.ofStatement({ () throws(StatementError) in try ReadPlan(statement, source.keys) }) {
     case .scan(let filter): steps = [scan(filter)]
     case .keys(let reads, let reverse):
       try checkFilters(reads)

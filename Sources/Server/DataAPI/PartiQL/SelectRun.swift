@@ -67,8 +67,7 @@ final class SelectRun {
   /// Starts the page anew if the name stands for another table or index by now.
   private func call(_ table: TableHandle) throws(APIError) -> Call {
     if let progress, try progress.plan.source.id == statement.source(in: table).id { return progress.rest.call }
-    let plan = try SelectPlan(
-      statement, table, consistent: request.input.consistentRead, exchange.service.statementStrictness)
+    let plan = try SelectPlan(statement, table, consistent: request.input.consistentRead)
     var place: PageToken = PageToken()
     if let text = request.nextToken { place = try PageToken.parse(text, request.input, plan) }
     let first: Progress = Progress(

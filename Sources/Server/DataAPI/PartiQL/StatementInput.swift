@@ -35,10 +35,10 @@ struct StatementInput {
   }
 
   /// Follows the check of the model.
-  func parsed(by service: Service, inTransaction: Bool = false) throws(APIError) -> PartiQLStatement {
+  func parsed(inTransaction: Bool = false) throws(APIError) -> PartiQLStatement {
     if let parameterFault { throw parameterFault }
     let statement: PartiQLStatement = try APIError.ofStatement { () throws(StatementError) in
-      try PartiQLStatement.parse(Array((text ?? "").utf8), parameters: parameters ?? [], service.statementStrictness)
+      try PartiQLStatement.parse(Array((text ?? "").utf8), parameters: parameters ?? [])
     }
     guard TableName.isValid(statement.table[...]), statement.index.map({ TableName.isValid($0[...]) }) != false else {
       throw .validation(
@@ -77,10 +77,6 @@ struct StatementInput {
     }
     return values
   }
-}
-
-extension Service {
-  var statementStrictness: Strictness { Strictness(isStrict: isStrict, warn: warnOnce) }
 }
 
 extension APIError {

@@ -12,7 +12,6 @@ struct ParsedExpressions {
   var projection: Projection?
   var update: UpdateExpression?
   var keyConditions: KeyConditions?
-  private var harmlessFault: ExpressionError?
 
   /// - Parameter midway: checks of the operation that come between the older form and the expressions.
   /// - Throws: what DynamoDB refuses without knowing the table, unused substitutions included.
@@ -29,11 +28,6 @@ struct ParsedExpressions {
     if request.hasExpression { try parse(request, cache) }
     if let fault = request.startKeyFault { throw fault }
     if let conditions = request.legacy?.keyConditions { keyConditions = try Self.keyConditions(conditions) }
-  }
-
-  func checkHarmless(_ service: Service) throws(APIError) {
-    guard let harmlessFault else { return }
-    try service.tolerate(APIError(harmlessFault), "DynamoDB refuses doubled parentheses in an UpdateExpression")
   }
 
   private mutating func read(attributesToGet names: [[UInt8]]?) throws(APIError) {
@@ -105,7 +99,6 @@ struct ParsedExpressions {
       projection = try Projection.parse(text, context: &context, cache: cache)
     }
     try context.checkAllUsed()
-    harmlessFault = context.harmlessFault
     keyConditions = try key?.conditions()
   }
 

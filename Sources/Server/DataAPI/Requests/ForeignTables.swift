@@ -4,21 +4,15 @@ internal import Items
 extension Exchange {
   /// DynamoDB Local writes this into its ARNs in place of a region.
   private static let localRegion = "ddblocal"
-  private static let readingVerbs = ["Get", "BatchGet", "TransactGet", "Query", "Scan", "Search", "Describe", "List"]
 
-  /// The ARN of another region or account never changes the local table of that name. It may read it, because
-  /// applications bring such ARNs along from Amazon, unless its region is part of the topology.
+  /// Refuses the ARN of another region or account.
   func checkPlace(ofTable given: String?) throws(APIError) {
     guard let given, given.hasPrefix("arn:") else { return }
     let parts = given.split(separator: ":", maxSplits: 5, omittingEmptySubsequences: false)
     guard parts.count == 6 else { return }
-    let region = String(parts[3])
-    guard let refusal = refusal(of: String(given.prefix(1_024)), region: region, account: parts[4]) else { return }
-    guard Self.readingVerbs.contains(where: { operation.rawValue.hasPrefix($0) }),
-      !service.otherRegions.contains(region)
-    else { throw refusal }
-    try service.tolerate(
-      refusal, "a table ARN of another account or region reads the local table of that name: check the client")
+    if let refusal = refusal(of: String(given.prefix(1_024)), region: String(parts[3]), account: parts[4]) {
+      throw refusal
+    }
   }
 
   /// The same for an operation on a table. It stops at a mistake in the body, which the operation reports.

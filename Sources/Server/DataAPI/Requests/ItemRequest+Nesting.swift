@@ -4,8 +4,8 @@ extension ItemRequest {
   /// About as many JSON structures within each other as the service checks in its newer way.
   private static let newerLevelsMax: Int = 126
 
-  /// The bound on nesting in `ExpressionAttributeValues`. UpdateItem takes every value that the newer way reads, and
-  /// the shard checks the resulting item.
+  /// The bound on nesting in `ExpressionAttributeValues`. UpdateItem reads deeper values, because
+  /// ``checkNestingOfOperands()`` refuses them later and in other words.
   var operandLevelsMax: Int { members == .updateItem ? (Self.newerLevelsMax - 2) / 2 : ItemLimits.nestingLevelsMax }
 
   /// Some of the service's regions bound the values of UpdateItem like those of an item.

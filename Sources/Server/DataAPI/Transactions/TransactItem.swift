@@ -85,9 +85,8 @@ struct TransactItem {
     let expressions: ParsedExpressions
     do throws(APIError) {
       expressions = try ParsedExpressions(request, cache: exchange.service.syntaxCache)
-      try expressions.checkHarmless(exchange.service)
       try request.checkValues()
-      if let update = expressions.update { try UpdateItem.checkSize(update, exchange.service) }
+      if let update = expressions.update { try UpdateItem.checkSize(update) }
       if kind == .put {
         try ItemChecks.checkNames(keyed)
         try ItemChecks.checkSize(keyed)

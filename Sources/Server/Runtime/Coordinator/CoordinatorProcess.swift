@@ -145,7 +145,6 @@ public struct CoordinatorProcess {
     configuration.names = ProcessNames(settings)
     if let resets = lanes.resets { configuration.reset = { await resets.reset() } }
     configuration.backsUp = settings.backsUp
-    configuration.isStrict = settings.emulation.isStrict
     configuration.imitatesLocal = settings.emulation.imitatesLocal
     configuration.awaitsNewIndexes = settings.emulation.imitatesLocal && settings.awaitsIndexRemoval
     configuration.ignoresRegions = settings.emulation.imitatesLocal && !settings.emulation.separatesAccessKeys

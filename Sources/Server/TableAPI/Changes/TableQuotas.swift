@@ -3,7 +3,7 @@ internal import DataAPI
 internal import Dates
 internal import Environment
 
-/// The default quotas of an AWS account on a table's throughput and class. A cluster needs none of them.
+/// The default quotas of an AWS account on a table's throughput and class. `gantry local` only warns of them.
 struct TableQuotas {
   static let unitsMax = 40_000
   private static let freeDecreases: UInt64 = 4
@@ -16,7 +16,7 @@ struct TableQuotas {
   func check(_ new: TableDefinition, after old: TableDefinition? = nil) throws(APIError) {
     for index in new.tableAndIndexes {
       guard let units = new.units(of: index), units != old?.units(of: index) else { continue }
-      try check(units, of: index)
+      try check(units, after: old?.units(of: index), of: index)
       if let old, old.units(of: index)?.exceeds(units) == true { try checkDecrease(after: old[historyOf: index]) }
     }
     guard let old, old.tableClass != new.tableClass, let previousMs = old.classChangesMs?.previous, previousMs > 0,
@@ -27,10 +27,11 @@ struct TableQuotas {
       "Subscriber limit exceeded: Updates to TableClass are limited to 2 times in 30 day(s).")
   }
 
-  private func check(_ throughput: Throughput, of index: String?) throws(APIError) {
+  /// A stored table may have more units than the quota allows. It may keep or lower them.
+  private func check(_ new: Throughput, after old: Throughput?, of index: String?) throws(APIError) {
     let (place, kind) = index.map { (" for index \($0)", "index") } ?? ("", "table")
-    for (units, name) in [(throughput.readUnits, "Read"), (throughput.writeUnits, "Write")] where units > Self.unitsMax
-    {
+    let figures = [(new.readUnits, old?.readUnits, "Read"), (new.writeUnits, old?.writeUnits, "Write")]
+    for (units, oldUnits, name) in figures where units > Self.unitsMax && units > oldUnits ?? 0 {
       try refuse(
         "more than \(Self.unitsMax) capacity units for a table or index",
         "The requested \(name)CapacityUnits\(place), \(units), is above the per \(kind) maximum for the account in "

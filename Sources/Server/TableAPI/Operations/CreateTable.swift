@@ -11,7 +11,7 @@ package enum CreateTable {
     let request: TableRequest = try TableRequest.parse(body)
     var definition: TableDefinition = try request.definition(in: exchange.service.region)
     let policy = try request.resourcePolicy.map { (text) throws(APIError) in
-      try ResourcePolicyRequest.proposed(text, in: exchange.service)
+      try ResourcePolicyRequest.proposed(text)
     }
     if let policy { definition.details.policies = [try ResourcePolicies.attached(policy, in: exchange.service)] }
     exchange.declare(RequestedAccess.toCreate(definition))

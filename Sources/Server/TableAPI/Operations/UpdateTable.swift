@@ -39,7 +39,7 @@ package enum UpdateTable {
       try request.vectorUpdates?.first?.checkNoAllocation(in: table)
       guard table.status == .active else { throw .inUse(table: name, table.status) }
       if request.billingMode == "PROVISIONED", request.changeCount == 1, table.definition.billingMode == .provisioned {
-        try exchange.service.tolerate(.noThroughput, "DynamoDB refuses BillingMode PROVISIONED without a throughput")
+        throw .noThroughput
       }
       earlier = table.definition
       let leaving = DisassociationChange(

@@ -17,8 +17,7 @@ package struct ResourcePolicies: Sendable {
 
   package func put(_ body: UnsafeBufferPointer<UInt8>, _ exchange: Exchange) throws(APIError) {
     let request: ResourcePolicyRequest = try ResourcePolicyRequest(body, needsPolicy: true)
-    let isOfStream = request.stream != nil
-    let document = try ResourcePolicyRequest.proposed(request.policy ?? "", ofStream: isOfStream, in: exchange.service)
+    let document = try ResourcePolicyRequest.proposed(request.policy ?? "", ofStream: request.stream != nil)
     var access: RequestedAccess = RequestedAccess("PutResourcePolicy", table: request.table, stream: request.stream)
     if !request.confirmsLockout { access.proposedPolicy = document.text }
     exchange.declare([access])
@@ -34,7 +33,7 @@ package struct ResourcePolicies: Sendable {
       definition.details.policies.append(next)
       return definition
     } done: { _ in
-      if isNew { noteStored(document, table: request.table, ofStream: isOfStream) }
+      if isNew { noteStored(document, table: request.table) }
       exchange.succeed(Self.answer(stored))
     }
   }
@@ -64,8 +63,7 @@ package struct ResourcePolicies: Sendable {
     }
   }
 
-  func noteStored(_ document: PolicyDocument, table: String, ofStream: Bool = false) {
-    if let refusal = document.refusalByDynamoDB(ofStream: ofStream) { warn(table, "DynamoDB refuses it. \(refusal)") }
+  func noteStored(_ document: PolicyDocument, table: String) {
     for warning in PolicyWarnings.of([document]) { warn(table, warning) }
   }
 

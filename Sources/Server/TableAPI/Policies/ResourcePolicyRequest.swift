@@ -50,10 +50,10 @@ package struct ResourcePolicyRequest {
     }
   }
 
-  /// A policy that is to be stored. Strict validation refuses more than ``document(_:)``, which also reads stored ones.
-  static func proposed(_ text: String, ofStream: Bool = false, in service: Service) throws(APIError) -> PolicyDocument {
+  /// A policy that is to be stored. It must pass more checks than in ``document(_:)``, which also reads stored ones.
+  static func proposed(_ text: String, ofStream: Bool = false) throws(APIError) -> PolicyDocument {
     let policy = try document(text)
-    if service.isStrict, let refusal = policy.refusalByDynamoDB(ofStream: ofStream) {
+    if let refusal = policy.refusalByDynamoDB(ofStream: ofStream) {
       throw .invalid("Invalid policy document: \(refusal)")
     }
     return policy
