@@ -105,7 +105,7 @@ public struct ArchiveSettings: Equatable, Sendable, CustomStringConvertible {
     }
   }
 
-  /// Nodes and coordinators know their cluster, and those of earlier releases would refuse the key.
+  /// Without the claimant: nodes and coordinators know their cluster.
   var yaml: String { "archive: {\(claimed(by: nil).yamlFields)}\n" }
 
   /// The keys, for a mapping in braces.

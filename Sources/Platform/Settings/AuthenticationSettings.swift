@@ -51,7 +51,7 @@ public struct AuthenticationSettings: Equatable, Sendable {
     ring = Ring(file: try given.text("file"), master: master)
   }
 
-  /// Empty while it is off, because earlier releases refuse these keys.
+  /// Empty while it is off.
   var yaml: String {
     guard isRequired else { return "" }
     let head: String = "authentication: required\nusersStaleMsMax: \(usersStaleMsMax)\n"

@@ -189,10 +189,6 @@ public struct CoordinatorSettings: Equatable, Sendable {
   /// The settings as a file that ``load(path:insecureListen:enableFaults:)`` reads back.
   public func yaml() -> String {
     let quoted = SettingsValue.quoted
-    // Releases before this key refuse it.
-    let isDefault = timeToLiveIntervalMs == Self.timeToLiveIntervalMsDefault
-    let interval = isDefault ? "" : "timeToLiveIntervalMs: \(timeToLiveIntervalMs)\n"
-    let removal = awaitsIndexRemoval ? "" : "awaitIndexRemoval: false\n"
     let stores = [backsUp ? "backup: true\n" : nil, archive?.yaml, buckets?.bucketsYAML, kinesis?.yaml].compactMap {
       $0
     }.joined()
@@ -209,8 +205,10 @@ public struct CoordinatorSettings: Equatable, Sendable {
       \(tls?.yaml ?? "")\(apiCertificate?.yaml ?? "")insecureListen: \(insecureListen)
       corsOrigins: [\(corsOrigins.map(quoted).joined(separator: ", "))]
       allowedHosts: [\(allowedHosts.map(quoted).joined(separator: ", "))]
-      \(interval)\(emulation.yaml)\(authentication.yaml)\(audit?.yaml ?? "")logFormat: \(logFormat.rawValue)
-      \(quorum?.yaml ?? "")\(removal)\(stores)\(traces?.yaml ?? "")logLevel: \(logLevel.rawValue)
+      timeToLiveIntervalMs: \(timeToLiveIntervalMs)
+      awaitIndexRemoval: \(awaitsIndexRemoval)
+      \(emulation.yaml)\(authentication.yaml)\(audit?.yaml ?? "")logFormat: \(logFormat.rawValue)
+      \(quorum?.yaml ?? "")\(stores)\(traces?.yaml ?? "")logLevel: \(logLevel.rawValue)
 
       """
   }

@@ -148,7 +148,7 @@ public struct NodeTuning: Equatable, Sendable {
     }
   }
 
-  /// As lines of a settings file. What is as it is by default is left out: a release that does not know a key refuses it.
+  /// As lines of a settings file. Defaults are left out.
   var yaml: String {
     var standard = NodeTuning()
     standard.overlayBytesMax = usualOverlayBytes

@@ -1,6 +1,6 @@
 /// Another coordinator of the topology. Coordinators share error rules and consumed capacity over their admin ports.
 public struct PeerCoordinator: Equatable, Sendable, CustomStringConvertible {
-  /// Lists them with commas. It is no key of the settings file, because an earlier release would refuse that file.
+  /// The environment variable that lists them, with commas.
   public static let variable: String = "GANTRY_OTHER_COORDINATORS"
 
   public var name: String

@@ -49,7 +49,7 @@ package struct TopologyDrift {
     var differing = wanted.filter { !running.contains($0) } + running.filter { !wanted.contains($0) }
     if differing.isEmpty {
       differing = ClusterPlan(grown, state, folder).processes.filter { process in
-        process.settings.map { $0 != Files.text(folder.settingsPath(of: process.name)) } ?? false
+        process.settings.map { !isStarted(process.name, with: $0) } ?? false
       }.map(\.name)
     }
     guard !differing.isEmpty else { return [] }
@@ -57,6 +57,12 @@ package struct TopologyDrift {
       "\(topology.source) has other settings for \(differing.joined(separator: ", ")) than the cluster was started "
         + "with; to apply them: \(folder.command("down")), then up again"
     ]
+  }
+
+  /// The running supervisor may be of another release, which writes the same settings of a coordinator in other words.
+  private func isStarted(_ name: String, with settings: String) -> Bool {
+    let path = folder.settingsPath(of: name)
+    return Files.text(path) == settings || (try? CoordinatorSettings.load(path: path))?.yaml() == settings
   }
 
   /// - Throws: if the file asks for a protection that the running cluster lacks.

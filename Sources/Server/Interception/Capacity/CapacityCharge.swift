@@ -28,17 +28,21 @@ extension CapacityCharge {
     writer.bool(bucket.isWrite)
     writer.u8(bucket.limit.rawValue)
     writer.u64(bucket.partition)
-    // Earlier releases fill a new bucket for as many seconds as the second figure says.
-    for figure in [unitsPerSecond, CapacityLimit.burstSeconds, units] { writer.u64(figure.bitPattern) }
+    writer.u64(unitsPerSecond.bitPattern)
+    // Reserved. Release 0.4.0 expects these bytes, and ignores them.
+    writer.u64(0)
+    writer.u64(units.bitPattern)
   }
 
   init(from reader: inout ByteReader) throws {
     let (resource, isWrite): (TableID, Bool) = (TableID(try reader.u32()), try reader.bool())
     guard let limit = CapacityLimit(rawValue: try reader.u8()) else { throw MalformedBytes("a limit is unknown") }
     let bucket: Bucket = Bucket(resource: resource, isWrite: isWrite, limit: limit, partition: try reader.u64())
-    let figures: [Double] = try (0..<3).map { _ in Double(bitPattern: try reader.u64()) }
-    guard figures.allSatisfy(\.isFinite) else { throw MalformedBytes("a charge is no number") }
-    self.init(bucket: bucket, unitsPerSecond: figures[0], units: figures[2])
+    let unitsPerSecond = Double(bitPattern: try reader.u64())
+    _ = try reader.u64()
+    let units = Double(bitPattern: try reader.u64())
+    guard unitsPerSecond.isFinite, units.isFinite else { throw MalformedBytes("a charge is no number") }
+    self.init(bucket: bucket, unitsPerSecond: unitsPerSecond, units: units)
   }
 }
 
