@@ -10,6 +10,7 @@ struct CodesProcess: ParsableCommand {
 
   @Argument var files: [String] = []
   @Option var terms: [String] = []
+  @Option var encoding: String?
   @Option var procedure: String?
   @Flag var shippedTerms = false
   @Flag var json = false
@@ -30,7 +31,8 @@ struct CodesProcess: ParsableCommand {
     do {
       let bytes = try InputFile(argument: path).read(bytesMax: CodingLimits.fileBytesMax + 1)
       let isHTML = [".html", ".htm"].contains { path.lowercased().hasSuffix($0) }
-      report = try ReportText(reading: [ReportFile(bytes, contentType: isHTML ? "text/html" : nil)])
+      let type = (isHTML ? "text/html" : "text/plain") + (encoding.map { "; charset=\($0)" } ?? "")
+      report = try ReportText(reading: [ReportFile(bytes, contentType: type, charsetAdvice: "--encoding NAME")])
       trouble = report?.gap
     } catch {
       trouble = "\(error)"

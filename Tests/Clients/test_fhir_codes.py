@@ -64,10 +64,9 @@ ef&shy;fusion<o:p></o:p> &#150; left.<span style='display: none;mso-hide:all'> A
 <p><span style='text-decoration:line-through'>Rib fracture.</span><span hidden>Emphysema.</span>No pneumothorax.</p>"""
 READABLE = {
     "utf-16": lambda: TEXT.encode("utf-16"),
-    "windows": lambda: f"“Zoë”\f{TEXT}".encode("cp1252"),
     "html": lambda: b"<html><script>pneumonia</script>" + b"<font>" * 300 + b"<p>Pleural&nbsp;<b>eff</b>usion<p>No\n\nPTX",
     "table": lambda: b"<html><table><tr><td>Pleural effusion<tr><td><p>Pneumothorax:</p><td><p>none</p></table>",
-    "word": lambda: WORD_HTML.encode("cp1252"),
+    "word": lambda: WORD_HTML.encode(),
     "long html": lambda: f"<html>{'<p>é€ <i title=é€>é€</i><!--é€-->' * 3000}<p>{TEXT}".encode(),
     "jpeg": lambda: scan("JPEG", page(TEXT)),
     "upside down": lambda: scan("PNG", page(TEXT).rotate(180)),
@@ -76,6 +75,7 @@ READABLE = {
 }
 UNREADABLE = {
     "empty": (lambda: b"", "no legible text"),
+    "windows": (lambda: f"{TEXT}\nZoë.".encode("cp1252"), "Line 2: the text is not UTF-8"),
     "rtf": (lambda: rb"{\rtf1 No\par pneumothorax}", "format"),
     "zip": (lambda: b"PK\3\4pneumothorax", "format"),
     "false png": (lambda: b"\x89PNG\nscan.png\nIEND", "damaged"),
@@ -102,6 +102,12 @@ def test_an_unreadable_file_is_no_report_without_findings(form):
     make, cause = UNREADABLE[form]
     result = read(make())
     assert cause in result["error"] and "mentions" not in result
+
+
+def test_a_report_is_read_in_the_named_encoding():
+    done = command("--json", "--encoding", "windows-1252", given=f"“Zoë”\f{TEXT}".encode("cp1252"))
+    result = json.loads(done.stdout)
+    assert findings(result) == FOUND and result["text"].startswith("“Zoë”")
 
 
 def test_an_illegible_page_is_named():

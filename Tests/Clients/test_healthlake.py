@@ -163,14 +163,14 @@ def test_each_bad_line_and_file_is_reported(store):
     store.upload(files)
     store.s3.put_object(Bucket=store.bucket, Key="in/old", Body=b"{}", StorageClass="DEEP_ARCHIVE")
     job = store.run("import")
-    assert counts(job) == ("COMPLETED_WITH_ERRORS", 3, 7, 5, 3)
+    assert counts(job) == ("COMPLETED_WITH_ERRORS", 3, 6, 5, 4)
     assert contents(store.rest.search("Patient")) == [patient(name) for name in "abc"]
     assert [line["lineId"] for line in store.output(job, "SUCCESS/")] == [5, 7, 8]
     failures = store.output(job, "FAILURE/")
-    assert [line.get("lineId") for line in failures] == [1, 2, 3, 4, 6, None, 1, None, 1, None]
+    assert [line.get("lineId") for line in failures] == [1, 2, 3, 4, 6, None, 1, None, None, None]
     assert failures[0]["UpdateResourceResponse"]["jsonBlob"]["issue"][0]["expression"] == ["Patient.gender"]
-    assert "secret" not in str(failures)
-    assert store.output(job, "manifest.json")[0]["numberOfResourcesWithCustomerError"] == 7
+    assert "secret" not in str(failures) and "not UTF-8 (line 1)" in str(failures)
+    assert store.output(job, "manifest.json")[0]["numberOfResourcesWithCustomerError"] == 6
 
 
 def test_conditional_references_are_resolved_in_any_order_or_reported(store):

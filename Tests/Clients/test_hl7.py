@@ -309,7 +309,7 @@ def test_kept_messages_are_discarded_or_read_with_new_settings(ris: Department) 
     ris.table.meta.client.delete_table(TableName=own[1])
 
 
-@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "latin-1", "utf-16", "utf-16-be", "utf-32"])
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "latin-1", "utf-16", "utf-32"])
 def test_files_as_they_are_saved(ris: Department, gateway: Gateway, encoding: str) -> None:
     texts: list[str] = [
         message("ADT^A08", pid(encoding, name), tail=tail).replace("\r", end)
@@ -325,6 +325,7 @@ def test_other_files_are_refused_with_the_cause(ris: Department, gateway: Gatewa
     for content, cause in [
         (b"\n", b"no message"),
         (gzip.compress(good), b"gunzip"),
+        (good.decode().encode("utf-16-be"), b"without a byte-order mark"),
         (b"Export\n" + good, b"other text"),
         (b"BHS|^~\\&\r" + good + b"BTS|2", b"1 messages, not 2"),
     ]:

@@ -109,7 +109,7 @@ def test_the_report_of_an_import_has_a_limit_and_the_count_has_none(cluster, cli
 
 
 def test_csv_fills_the_table_and_its_index(cluster, client):
-    files = {"a.csv": "k;g;name\r\na;1;Müller\r\nb;;007\r\n".encode("cp1252"), "b.csv": "g\tk\n1\tc\n".encode("utf-16")}
+    files = {"a.csv": "k;g;name\r\na;1;Müller\r\nb;;007\r\n", "b.csv": "g\tk\n1\tc\n".encode("utf-16")}
     done = imported(client, bucket(cluster, files).name, "", "CSV")
     assert counts(done) == ("COMPLETED", 3, 3, 0)
     one = {"g": {"N": "1"}}
@@ -122,44 +122,13 @@ def test_csv_fills_the_table_and_its_index(cluster, client):
     assert client.describe_table(TableName=done["TableArn"])["Table"]["TableId"] == done["TableId"]
 
 
-def test_no_row_of_another_legacy_encoding_is_imported(cluster, client):
-    texts = {
-        "cp1250": ["Łucja", "Paweł", "Kamiński", "Jiří", "Černý", "Petrović", "Győr", "Ştefan", "Březina\nNěmec"],
-        "mac_roman": ["Müller", "José", "Jörg", "García", "Muñoz", "López"],
-        "cp850": ["José", "Jörg", "Muñoz", "Straße"],
-        "iso8859_2": ["Wiśniewski", "Šimon"],
-        "cp1254": ["Yılmaz", "Şahin", "Uğur"],
-        "cp1257": ["Kazlauskienė"],
-        "cp1251": ["Ким"],
-        "iso2022_jp": ["山田"],
-    }
-    files = {f"{name}-{at}": f"k\n{text}".encode(name) for name in texts for at, text in enumerate(texts[name])}
-    done = imported(client, bucket(cluster, files).name, "", "CSV")
-    assert items_of(client, done["TableArn"]) == []
-    assert done["ImportStatus"] == "FAILED" and "Mac Roman; save the file as CSV UTF-8" in done["FailureMessage"]
-
-
-def test_ordinary_windows_1252_is_imported(cluster, client):
-    texts = (
-        "Müller|Straße|äöü|Hélène|François|cœur|août|Anaïs|Zoë|Søgård|Kjær|Åsa|Muñoz|¿Qué?|Nº 5|João|Simões|Niccolò|più|"
-        "Guðrún|Þór|Škoda|O’Brien|patient’s|dell’arte|“so” – yes…|„so“|£5|£bn|12 €|5 µg/m³|37 °C|±2|Acme®|½|JOSÉ|à la"
-        "|Sáez|Báez|Suðurland|Akraneskaupstaður|Norðurþing|mean±sd"
-    ).split("|")
-    # Many usual words excuse a rare one.
-    texts.append("Søren " * 20 + "Tõnu")
-    files = {str(at): f"k\n{text}".encode("cp1252") for at, text in enumerate(texts)}
-    done = imported(client, bucket(cluster, files).name, "", "CSV")
-    assert {found["k"]["S"] for found in items_of(client, done["TableArn"])} == set(texts)
-    assert done["ImportStatus"] == "COMPLETED"
-
-
 def test_the_result_names_each_kind_of_guess(cluster, client):
-    files = {f"a{n:02}": f"secret\nk\n{n}" for n in range(12)} | {"b": "k\nBřezina".encode("cp1250"), "c": "k\n0"}
+    files = {f"a{n:02}": f"secret\nk\n{n}" for n in range(12)} | {"b": "k,x\nshort", "c": "k\n0"}
     done = imported(client, bucket(cluster, files).name, "", "CSV")
     assert counts(done) == ("COMPLETED", 14, 14, 0) and "FailureCode" not in done
-    title, encoding, others, replaced = done["FailureMessage"].splitlines()
+    title, short, others, replaced = done["FailureMessage"].splitlines()
     assert title == "Warning: a00: text above the header was skipped (line 1, 1 in all)"
-    assert encoding.startswith("Warning: b: the encoding was guessed as Windows-1252; check the letters from line 2")
+    assert short.startswith("Warning: b: a row has fewer cells than the header")
     assert "lists all 13" in others and "replaced at least 1 of" in replaced
     assert "FailureMessage" not in imported(client, bucket(cluster, {"a": "k,x\nMüller,1"}).name, "", "CSV")
 

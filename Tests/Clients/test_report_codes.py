@@ -47,10 +47,18 @@ def test_later_tables_add_replace_and_switch_off(tmp_path):
     assert codes(tmp_path, text, first, second) == [{"24627-2", "00000"}, {"R18.0", "389026000"}, {"2"}, {"N28.1", "722223000"}, {"J93.9"}]
 
 
-@pytest.mark.parametrize(("encoding", "separator"), [("utf-8-sig", ","), ("utf-16", "\t"), ("cp1252", ";")])
+@pytest.mark.parametrize(("encoding", "separator"), [("utf-8-sig", ","), ("utf-16", "\t"), ("utf-8", ";")])
 def test_tables_as_spreadsheets_save_them(tmp_path, encoding, separator):
     table = "Our terms\r\nConcept,Kind,Phrases,System,Code\r\nKienböck,Finding,Kienböck {disease|},urn:site,7\r\n"
     assert codes(tmp_path, "KIENBO\u0308CK DISEASE", table.replace(",", separator).encode(encoding)) == [{"7"}]
+
+
+def test_the_name_of_a_table_tells_its_encoding(tmp_path):
+    table = "concept,kind,phrases,system,code\nKienböck,finding,Kienböck,urn:site,7\n".encode("cp1252")
+    assert "0.csv, line 2: The text is not UTF-8" in run(tmp_path, ["Kienböck."], [table]).stderr
+    named = (tmp_path / "0.csv").rename(tmp_path / "0.encoding=windows-1252.csv")
+    command = [BINARY, "fhir", "codes", "--terms", named, tmp_path / "0.txt"]
+    assert "urn:site 7" in subprocess.run(command, capture_output=True, text=True, timeout=120, check=True).stdout
 
 
 def test_a_bad_table_is_refused_with_its_line(tmp_path):

@@ -18,8 +18,7 @@ import Testing
     ]
     let little: [UInt8] = text.utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }
     let big: [UInt8] = text.utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 255)] }
-    let windows: [UInt8] = text.utf16.map { UInt8($0) }
-    return texts.map { Array($0.utf8) } + [[0xFF, 0xFE] + little, little, [0xFE, 0xFF] + big, windows]
+    return texts.map { Array($0.utf8) } + [[0xFF, 0xFE] + little, [0xFE, 0xFF] + big]
   }()
 
   @Test(arguments: saved) func filesAsSpreadsheetsSaveThemGiveTheSameItems(file: [UInt8]) {
@@ -85,7 +84,7 @@ import Testing
     ("Title\nid\na", "above the header"), ("id\na\nid", "repeat of the header"), ("id,x\n---,---", "rule of dashes"),
     ("id,x\n--,--", "dashes was kept"), ("id\n(0 rows)", "SQL client"), ("id\n```a", "fence was skipped"),
     ("```\nid\n```\na\nid", "after a Markdown fence"), (",id\n1,a", "'column1'"), ("id,x\nTotal,1", "may hold totals"),
-    ("id,x\na\nb", "cut off (line 2, 2 in all)"), ("id, x\na, b", "padded"), ("id\nDNAΔ", "guessed as UTF-8"),
+    ("id,x\na\nb", "cut off (line 2, 2 in all)"), ("id, x\na, b", "padded"),
   ])
   func noGuessIsSilent(file: String, note: String) throws {
     let reader = FileFormat.csv.reader(of: Pieces(Array(file.utf8), of: 64), compression: .none, layout: keyed)
@@ -106,13 +105,6 @@ import Testing
     expect(read("```\nid\na\n```\n```\nb\n```".utf8, as: .csv), begin: ["3 {", "Line 6 looks like a row"])
   }
 
-  @Test func aBlockOfZeroBytesIsNoValue() {
-    let zeros: String = String(repeating: "\0", count: 512)
-    expect(
-      read("id,name\na,b\(zeros)c\nd,e\0\0\n\(zeros)".utf8, as: .csv),
-      begin: ["2 The row has a run of zero bytes", "3 {", "4 The row has a run of zero bytes"])
-  }
-
   @Test func aPointThatMayGroupThousandsIsNotGuessed() {
     let file: [UInt8] = Array("id;n\na;1.500\nb;0.500\nc;1.5".utf8)
     expect(read(file, as: .csv), begin: ["2 The key n has a point before three digits", "3 {", "4 {"])
@@ -121,112 +113,27 @@ import Testing
     expect(read(file, as: .csv, layout: layout), begin: ["2 {", "3 {", "4 {"])
   }
 
-  @Test func anotherEncodingIsNotTakenForWindows1252() {
-    let cyrillic: [UInt8] = [0xC8, 0xE2, 0xE0, 0xED, 0xEE, 0xE2, 0x0A]
-    expect(read(Array("id\n".utf8) + cyrillic, as: .csv), begin: ["2 The row is not UTF-8"])
-    expect(read(Array("id\né\n".utf8) + [0xE9], as: .csv), begin: ["2 {", "3 The row is not UTF-8"])
+  @Test func aKeyThatASpreadsheetRoundedIsRefused() {
+    let file = "id,x\n1.23457E+18,a\nb,1.23457E+18".utf8
+    expect(read(file, as: .csv), begin: ["2 The key id is written like 1.23457E+18", "3 {"])
+    var layout: CSVLayout = keyed
+    layout.delimiter = UInt8(ascii: ",")
+    expect(read(file, as: .csv, layout: layout), begin: ["2 {", "3 {"])
   }
 
-  /// Two family names, in Shift-JIS and in Big5.
-  @Test(arguments: [[0x8E, 0x52, 0x93, 0x63], [0xB3, 0xAF, 0xA4, 0x6A, 0xA4, 0xE5]] as [[UInt8]])
-  func aDoubleByteEncodingIsRefused(name: [UInt8]) {
-    expect(read(Array("id\n".utf8) + name, as: .csv), begin: ["2 The row is not UTF-8"])
-  }
-
-  /// A name with two carons, a word with three accents, and a unit.
-  @Test(
-    arguments: [
-      [0x8E, 0x69, 0x9E, 0x65, 0x6B], [0xE9, 0x6C, 0xE8, 0x76, 0xE9, 0x73], [0xB5, 0x67, 0xB7, 0x6B, 0x67],
-    ] as [[UInt8]])
-  func westernWordsAreNoDoubleByteText(word: [UInt8]) {
-    expect(read(Array("id\n".utf8) + word, as: .csv), begin: ["2 {"])
-  }
-
-  /// A file with the one column `id`.
-  private static func column(_ rows: [[UInt8]]) -> [UInt8] {
-    Array("id\n".utf8) + Array(rows.joined(separator: [0x0A]))
-  }
-
-  /// The records of such a file.
-  private static func records(_ ids: [String]) -> [String] {
-    ids.indices.map { (index: Int) -> String in #"\#(index + 2) {"id":{"S":"\#(ids[index])"}}"# }
-  }
-
-  /// `Mü` and `JOSÉ’S` in Windows-1252. The second is also valid UTF-8.
-  private static let onlyWindows: [UInt8] = [0x4D, 0xFC]
-  private static let alsoUTF8: [UInt8] = [0x4A, 0x4F, 0x53, 0xC9, 0x92, 0x53]
-
-  @Test(
-    arguments: [
-      (alsoUTF8, "JOSÉ’S"), ([0x47, 0x72, 0x75, 0xDF, 0x93], "Gruß“"),
-      ([0x63, 0x61, 0x66, 0xE9, 0xA0, 0xBB], "café\u{A0}»"),
-    ] as [([UInt8], String)])
-  func windows1252ThatIsValidUTF8FollowsItsFile(row: [UInt8], text: String) {
-    #expect(read(Self.column([Self.onlyWindows, row]), as: .csv) == Self.records(["Mü", text]))
-    #expect(read(Self.column([row, [0x61], Self.onlyWindows]), as: .csv) == Self.records([text, "a", "Mü"]))
-  }
-
-  @Test func aHeaderThatIsValidUTF8FollowsItsFile() {
-    let file: [UInt8] = Array("id,".utf8) + Self.alsoUTF8 + Array("\na,".utf8) + Self.onlyWindows
-    #expect(read(file, as: .csv).first?.contains(#""JOSÉ’S":{"S":"Mü"}"#) == true)
-  }
-
-  @Test func utf8ThatCouldBeWindows1252StaysInAUTF8File() {
-    for ids: [String] in [["DNAΔ", "a"], ["JOSɒS", "Müller"], ["Müller", "JOSɒS"]] {
-      #expect(read(Self.column(ids.map { Array($0.utf8) }), as: .csv) == Self.records(ids))
+  @Test func theFilesNameTellsItsEncoding() {
+    let file: [UInt8] = Array("id\nB".utf8) + [0xF8] + Array("ezina".utf8)
+    expect(read(file, as: .csv), begin: ["The text is not UTF-8"])
+    let named = read(file) {
+      FileFormat.csv.reader(of: $0, named: "a.encoding=windows-1250.csv", compression: .none, layout: keyed)
     }
+    #expect(named == [#"2 {"id":{"S":"Březina"}}"#])
   }
 
-  @Test(arguments: ["Müller", "Łukasz", "Иван", "5 €"]) func utf8ThatWasAppendedToWindows1252Stays(text: String) {
-    #expect(read(Self.column([Self.onlyWindows, Array(text.utf8)]), as: .csv) == Self.records(["Mü", text]))
-  }
-
-  @Test func onlyAMarkMakesUTF8OfAFileThatLooksLikeWindows1252() {
-    expect(read(Self.column([Self.alsoUTF8]), as: .csv), begin: ["2 The row may be UTF-8 or Windows-1252"])
-    #expect(read("\u{FEFF}id\nJOSɒS".utf8, as: .csv) == Self.records(["JOSɒS"]))
-  }
-
-  @Test func aRowThatFitsBothEncodingsIsRefused() {
-    let unclear: String = "The row may be UTF-8 or Windows-1252"
-    let utf8: [UInt8] = Array("Müller".utf8)
-    // In Windows-1252 this is `IRMÃ”`.
-    expect(read(Self.column([Self.onlyWindows, Array("IRMÔ".utf8)]), as: .csv), begin: ["2 {", "3 \(unclear)"])
-    expect(
-      read(Self.column([Self.onlyWindows, utf8, Self.alsoUTF8]), as: .csv), begin: ["2 {", "3 {", "4 \(unclear)"])
-    expect(
-      read(Self.column([utf8, Self.onlyWindows, Self.alsoUTF8]), as: .csv),
-      begin: ["2 {", "3 The row is not UTF-8", "4 \(unclear)"])
-  }
-
-  @Test func anEncodingThatShowsTooLateNamesTheGuessedRow() {
-    let gap: [UInt8] = [UInt8](repeating: 0x0A, count: 50_000)
-    expect(
-      read(Self.column([Self.alsoUTF8, gap, Self.onlyWindows]), as: .csv),
-      begin: ["2 The row may be", "50004 The row is not UTF-8 text, so rows from line 2 on"])
-  }
-
-  @Test func aFaultAheadCostsNoEarlierRow() {
-    let text: String = "id\nJOSɒS\n" + String(repeating: "a\n", count: 30)
-    let units: [UInt8] = text.utf16.flatMap { (unit: UInt16) -> [UInt8] in [UInt8(unit & 255), UInt8(unit >> 8)] }
-    let shown: [String] = read(units + [0x61], as: .csv)
-    #expect(shown.count == 32)
-    #expect(shown.last?.hasPrefix("The file begins as UTF-16") == true)
-  }
-
-  @Test func aRunOfEuroSignsIsWindows1252() {
-    #expect(read(Self.column([[0x80, 0x80, 0x80, 0x80]]), as: .csv) == Self.records(["€€€€"]))
-  }
-
-  @Test func rowsThatWereAppendedAsUTF16AreRefused() {
-    let appended: [UInt8] = "b,2\r\nc,3\r\n".utf8.flatMap { [$0, 0] }
-    let rows: [String] = read(Array("id,x\r\nfirst,1\r\n".utf8) + appended, as: .csv)
-    #expect(rows[0].hasPrefix("2 {") && rows.count > 2)
-    #expect(rows.dropFirst().allSatisfy { $0.contains("zero bytes as UTF-16") })
-  }
-
-  @Test(arguments: ["b,22\r\n", "b,2\r\nc,3\r\n"]) func linesThatWereAppendedToUTF16AreNoticed(lines: String) {
-    let file: [UInt8] = [0xFF, 0xFE] + "id,x\r\na,1\r\n".utf8.flatMap { [$0, 0] } + lines.utf8
-    #expect(read(file, as: .csv).last?.contains("another encoding were appended") == true)
+  @Test func aBadByteEndsTheFileWithoutAPartOfItsRow() {
+    let rows: String = "id\n" + String(repeating: "a\n", count: 30)
+    let shown: [String] = read(Array((rows + "B").utf8) + [0xF8, 0x0A, 0x63], as: .csv)
+    expect(Array(shown.suffix(2)), begin: ["31 {", "The text is not UTF-8"])
   }
 
   @Test func theRequestMayNameColumnsAndDelimiter() {

@@ -62,7 +62,8 @@ import Testing
     "customerId,orderId,total\na,1,12.5\nb,2,3\n", "customerId;orderId;total\r\na;1;12.5\r\nb;2;3\r\n;;\r\n",
     "customerId\torderId\ttotal\ra\t1\t12.5\rb\t2\t3\r", "sep=;\ncustomerId;orderId;total\n\na;1;12.5\nb;2;3",
     "Orders of March,,\n,,\ncustomerId,orderId,total\na,1,12.5\nb,2,3\n",
-    "\"customerId\", \"orderId\" , \"total\"\n\"a\", 1, 12.5\n b ,2\u{A0},3\n",
+    "\"customerId\", \"orderId\" , \"total\"\n\"a\", 1, 12.5\nb,2\u{A0},3\n",
+    "customerId , orderId, total\na, 1, 12.5\n b ,2,3\n", "customerId,orderId,total\na,1,12.5\n\u{FEFF}b,2,3\n\u{1A}",
     "customerId|orderId|total\na|1|12.5\nb|2|3\n",
     "```csv\ncustomerId,orderId,total\na,1,12.5\nb,2,3\n```\n",
     "Orders:\r\n~~~\r\ncustomerId;orderId;total\r\na;1;12.5\r\nb;2;3\r\n~~~\r\nThat is all.",
@@ -107,14 +108,15 @@ import Testing
     ("{\"customerId\":\"a\",\n\"orderId\":1,\n}", "3: Malformed JSON: a comma has nothing after it"),
     ("[1]", "1: an object with an item's attributes is expected"), ("", "0: "), ("[]", "0: the file holds no rows"),
     ("customerId,orderId\na,1\nb,2\na,1.0\n", "4: the row has the same key (customerId, orderId) as the one in line 2"),
-    ("CustomerID,orderId\na,1\n", "it has 'CustomerID', which is written differently"),
-    ("customerId,orderId\na,1,5\n", "2: cell 3 has no name in line 1"),
-    ("customerId,orderId\na,1\norderId,customerId\n2,3\n", "3: line 3 repeats the header in another order"),
+    ("CustomerID,orderId\na,1\n", "file has 'CustomerID', which is written differently"),
+    ("customerId,orderId\na,1,5\n", "2: cell 3 has no column name"),
+    ("customerId,orderId\na,1\norderId,customerId\n2,3\n", "line 3 repeats the header in another order"),
     ("customerId,orderId\na,1\nb,2\nTotal,3", "4: the row holds the totals"),
-    ("customerId;orderId\na;1.500", "2: 'orderId' has a point before three digits"),
-    ("customerId,orderId,x,x\n", "1: two columns are named 'x'"),
-    ("customerId,orderId\n\"a,1\n", "2: a quotation mark"),
-    ("customerId,orderId\n\"a\"b,1\n", "2: a cell goes on after its closing quotation mark"),
+    ("customerId;orderId\na;1.500", "2: the key orderId has a point before three digits"),
+    ("customerId,orderId,x,x\n", "1: column 4 of the header has the name of an earlier column"),
+    ("customerId,orderId\n\"a,1\n", "2: cell 1 has a quotation mark"),
+    ("customerId,orderId\n\"a\"b,1\n", "2: cell 1 has a quotation mark"),
+    ("customerId,orderId\na,\n", "2: the row has no 'orderId'"),
   ])
   func whatCannotBeTakenIsRefusedWithItsLine(text: String, message: String) {
     #expect(refusal(text).contains(message), "\(refusal(text))")
@@ -122,7 +124,7 @@ import Testing
 
   @Test func numbersThatPeopleWriteOtherwiseAreRefusedWithoutTheirValue() {
     let message = refusal("customerId;orderId;total\na;1;1.234,50\n", numbers: ["total"])
-    #expect(message.hasPrefix("2: 'total' is not a number") && !message.contains("1.234,50"))
+    #expect(message.hasPrefix("2: the column total is not a number") && !message.contains("1.234,50"))
     #expect(refusal("customerId,orderId\na,1.23457E+18\n").contains("a spreadsheet has dropped digits"))
     #expect(refusal("customerId,orderId\na,1\n", numbers: ["totl"]).contains("there is no column 'totl'"))
   }

@@ -20,15 +20,13 @@ private func bytes<Unit: FixedWidthInteger>(_ units: some Sequence<Unit>, isBigE
     return nil
   }
 
-  @Test func everyEncodingThatYAMLAllowsIsRead() throws {
+  @Test func utf8AndWhatAMarkDeclaresAreRead() throws {
     let mark = "\u{FEFF}"
     #expect(try read(Array(text.utf8)) == text)
     #expect(try read(Array((mark + text).utf8)) == text)
     for isBigEndian in [true, false] {
-      for start in ["", mark] {
-        #expect(try read(bytes((start + text).utf16, isBigEndian: isBigEndian)) == text)
-        #expect(try read(bytes((start + text).unicodeScalars.map(\.value), isBigEndian: isBigEndian)) == text)
-      }
+      #expect(try read(bytes((mark + text).utf16, isBigEndian: isBigEndian)) == text)
+      #expect(try read(bytes((mark + text).unicodeScalars.map(\.value), isBigEndian: isBigEndian)) == text)
     }
     #expect(try read([]) == "")
   }
@@ -42,10 +40,10 @@ private func bytes<Unit: FixedWidthInteger>(_ units: some Sequence<Unit>, isBigE
 
   @Test func whatIsNoTextSaysWhyAndWhatToDo() {
     let latin = refusal(Array("a: 1\nb: Gr".utf8) + [0xFC] + Array("n\n".utf8))
-    #expect(latin?.contains(":2: the file is not UTF-8 text") == true && latin?.contains("save it as UTF-8") == true)
+    #expect(latin?.contains(":2: the text is not UTF-8") == true && latin?.contains("save the file as UTF-8") == true)
     #expect(refusal([0x50, 0x4B, 3, 4, 0xFF])?.contains("export it as text") == true)
     #expect(refusal([0x1F, 0x8B, 8, 0, 0xFF])?.contains("unpack it") == true)
-    #expect(refusal([0xFF, 0xFE, 0x41])?.contains("begins as UTF-16") == true)
+    #expect(refusal([0xFF, 0xFE, 0x41])?.contains("is not UTF-16LE") == true)
     #expect(refusal(Array(repeating: 65, count: 1_001))?.contains("larger than 1000 bytes, so it is none") == true)
   }
 }

@@ -219,6 +219,6 @@ private let otherCases: [TemplateCase] = [
   @Test("A template gives its tables or the cause, also as Windows saves it", arguments: stackCases + otherCases)
   func reading(_ example: TemplateCase) throws {
     try example.check { $0 }
-    try example.check { "\u{FEFF}" + $0.replacing("\n", with: "\r\n") + "\u{1A}\0\0" }
+    try example.check { "\u{FEFF}" + $0.replacing("\n", with: "\r\n") + "\u{1A}" }
   }
 }

@@ -1,3 +1,4 @@
+internal import Encodings
 package import Items
 
 /// One record of a file to import: an item, or the reason why it is none.
@@ -35,11 +36,12 @@ package struct FileFault: Error, Equatable {
   package var cause: String
   /// The file could not be unpacked.
   package var isOfCompression: Bool
-  /// Where the record begins, if a malformed one is the cause.
+  /// Of the malformed record or the undecodable byte, if one is the cause.
   package var line: Int?
 
-  package init(_ cause: String, isOfCompression: Bool = false) {
+  package init(_ cause: String, line: Int? = nil, isOfCompression: Bool = false) {
     self.cause = cause
+    self.line = line
     self.isOfCompression = isOfCompression
   }
 }
@@ -57,9 +59,13 @@ package enum FileFormat: String, Sendable {
   case ion = "ION"
   case csv = "CSV"
 
-  /// - Parameter layout: only for CSV.
-  package func reader(of source: any ByteSource, compression: Compression, layout: CSVLayout) -> any FileRecordReader {
-    let text = UTF8Source(compression.unpacking(source))
+  /// - Parameters:
+  ///   - name: the file's, which may name its encoding.
+  ///   - layout: only for CSV.
+  package func reader(
+    of source: any ByteSource, named name: String = "", compression: Compression, layout: CSVLayout
+  ) -> any FileRecordReader {
+    let text = UTF8Source(compression.unpacking(source), EncodingChoice(path: name))
     return switch self {
     case .json: JSONRecords(text)
     case .ion: IonRecords(LineReader(text))
@@ -68,8 +74,10 @@ package enum FileFormat: String, Sendable {
   }
 
   /// As DynamoDB's bulk put reads JSON and Ion: line ends do not matter, and a malformed record ends its file.
-  package func strictReader(of source: any ByteSource, compression: Compression) -> any FileRecordReader {
-    let text: UTF8Source = UTF8Source(compression.unpacking(source))
+  package func strictReader(
+    of source: any ByteSource, named name: String = "", compression: Compression
+  ) -> any FileRecordReader {
+    let text = UTF8Source(compression.unpacking(source), EncodingChoice(path: name))
     return self == .ion ? IonRecords(LineReader(text), isStrict: true) : JSONStreamRecords(text)
   }
 }
@@ -85,11 +93,6 @@ enum FileLimits {
   static let headerLinesMax: Int = 20
   /// Cells in one row of a CSV file. It is more than the largest item can have, and each takes about 50 bytes.
   static let rowCellsMax: Int = 200_000
-  /// So many zero bytes in a row show that a CSV file is damaged. Fewer may be the padding of a value.
-  static let zeroRunBytes: Int = 256
-  /// How far a reader looks ahead for the encoding of a CSV file.
-  static let peekLinesMax: Int = 50_000
-  static let peekBytesMax: Int = 8 << 20
   /// Line breaks within one row of a CSV file.
   static let rowLinesMax: Int = 100_000
 }

@@ -1,3 +1,5 @@
+internal import Encodings
+
 /// Cuts a file into JSON objects that follow each other, wherever the lines end.
 /// If one has no clear end, reading goes on in the line after its start.
 package final class JSONObjects {
@@ -17,7 +19,7 @@ package final class JSONObjects {
   /// - Parameter start: the file's first bytes, which show its compression.
   package convenience init(file: any ByteSource, start: [UInt8], bytesMax: Int) {
     let compression = [Compression.gzip, .zstd].first { start.starts(with: $0.mark) } ?? Compression.none
-    self.init(text: UTF8Source(compression.unpacking(file)), bytesMax: bytesMax)
+    self.init(text: UTF8Source(compression.unpacking(file), .unicode), bytesMax: bytesMax)
   }
 
   /// Nil at the end. Throws ``FileFault``, or what its source throws.

@@ -11,8 +11,8 @@ final class TemplateFiles {
 
   static func text(_ path: String) throws -> String {
     var text = try TextFile.text(path, bytesMax: bytesMax, tooLarge: "which is the limit for a template")
-    // Some tools of Windows end a file with Ctrl-Z, or pad it with zeros.
-    while text.last == "\0" || text.last == "\u{1A}" { text.removeLast() }
+    // Some tools of Windows end a file with Ctrl-Z.
+    while text.last == "\u{1A}" { text.removeLast() }
     return text
   }
 

@@ -1,3 +1,4 @@
+package import Encodings
 internal import OS
 
 /// Whole text files, without Foundation. Every file that a person writes or exports is read here.
@@ -9,7 +10,7 @@ public enum TextFile {
     try text(path, bytesMax: settingsBytesMax, tooLarge: "so it is not a settings file")
   }
 
-  /// The text of a file in any encoding that ``TextEncoding`` knows, without its byte-order mark.
+  /// The text of a file that is UTF-8 or has a byte-order mark.
   ///
   /// - Parameters:
   ///   - bytesMax: a larger file is refused.
@@ -17,13 +18,15 @@ public enum TextFile {
   public static func text(
     _ path: String, bytesMax: Int, tooLarge: String
   ) throws(SettingsError) -> String {
-    try text(of: bytes(path, bytesMax: bytesMax, tooLarge: tooLarge), in: path)
+    try text(of: bytes(path, bytesMax: bytesMax, tooLarge: tooLarge), in: path, .unicode)
   }
 
-  /// The same for the bytes of a file that was read already.
-  package static func text(of bytes: [UInt8], in path: String) throws(SettingsError) -> String {
-    if let text = TextEncoding.text(of: bytes) { return text }
-    throw SettingsError(file: path, line: TextEncoding.firstBadLine(of: bytes), TextEncoding.refusal(of: bytes))
+  /// The text of a file that was read already.
+  package static func text(of bytes: [UInt8], in path: String, _ choice: EncodingChoice) throws(SettingsError) -> String
+  {
+    do { return try TextDecoder.text(of: bytes, choice) } catch {
+      throw SettingsError(file: path, line: error.line, error.cause)
+    }
   }
 
   /// The file as it is.

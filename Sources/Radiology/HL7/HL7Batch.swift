@@ -1,3 +1,5 @@
+internal import Encodings
+
 /// The messages in a frame or a file, with or without the batch segments FHS, BHS, BTS and FTS.
 public struct HL7Batch: Sendable {
   /// Each segment ends with a carriage return. Text that precedes every MSH counts as a message, to be refused later.
@@ -16,13 +18,14 @@ public struct HL7Batch: Sendable {
   /// Whether the segments of the present message end with carriage returns.
   private var endsWithReturns: Bool = false
 
-  private static let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
+  private static let byteOrderMark: [UInt8] = ByteOrderMark.utf8.bytes
 
   /// - Parameter isFile: skips lines that begin with `#`.
   public init(_ bytes: [UInt8], isFile: Bool = false) {
     var text: [UInt8] = bytes
-    if let wide: (text: [UInt8], isWhole: Bool) = HL7CharacterSet.wide(of: bytes)?.decode(bytes), wide.isWhole {
-      text = wide.text
+    if let mark = ByteOrderMark.at(startOf: bytes) {
+      let decoded = HL7CharacterSet(known: mark.encoding).decode(bytes)
+      if decoded.isWhole { text = decoded.text }
     }
     let endsWithText: Bool = (text.last ?? 0) >= 0x20
     var previousEnd: Int = 0

@@ -1,4 +1,4 @@
-internal import Glibc
+internal import Encodings
 
 /// A character set that the system's iconv reads.
 public struct HL7CharacterSet: Sendable, Equatable {
@@ -25,30 +25,14 @@ public struct HL7CharacterSet: Sendable, Equatable {
     let upper: String = given.uppercased()
     name = Self.aliases[upper] ?? (upper.hasPrefix("8859/") ? "ISO-8859-\(upper.dropFirst(5))" : upper)
     let probe: [UInt8] = Array("MSH|^~\\&".utf8)
-    // A slash would begin one of iconv's options.
-    guard !name.isEmpty, !name.contains("/"), decode(probe).text == probe else { return nil }
+    guard decode(probe).text == probe else { return nil }
   }
 
   /// The text as UTF-8, up to the first byte that is not of this set.
   package func decode(_ bytes: [UInt8]) -> (text: [UInt8], isWhole: Bool) {
     if self == .utf8, String(validating: bytes, as: UTF8.self) != nil { return (bytes, true) }
-    guard let converter: iconv_t = iconv_open("UTF-8", name), Int(bitPattern: converter) != -1 else {
-      return ([], false)
-    }
-    defer { iconv_close(converter) }
-    var input: [UInt8] = bytes
-    var output: [UInt8] = [UInt8](repeating: 0, count: 4 * bytes.count + 4)
-    var (unread, room): (Int, Int) = (input.count, output.count)
-    input.withUnsafeMutableBytes { source in
-      output.withUnsafeMutableBytes { target in
-        var from: UnsafeMutablePointer<CChar>? = source.baseAddress?.assumingMemoryBound(to: CChar.self)
-        var to: UnsafeMutablePointer<CChar>? = target.baseAddress?.assumingMemoryBound(to: CChar.self)
-        _ = iconv(converter, &from, &unread, &to, &room)
-        // Some sets hold a letter back until they know that no accent follows.
-        _ = iconv(converter, nil, nil, &to, &room)
-      }
-    }
-    return (Array(output[..<(output.count - room)]), unread == 0)
+    guard let (text, isValid) = UTF8Converter(from: name)?.convert(bytes, isLast: true) else { return ([], false) }
+    return (text, isValid)
   }
 
   /// The set of a message whose sender has none configured, with a warning if it is a guess.
@@ -68,14 +52,5 @@ public struct HL7CharacterSet: Sendable, Equatable {
     let isLatin: Bool = declared == western || declared.name.hasPrefix("ISO-8859-")
     if isLatin, unicode != nil, !isASCII { return (utf8, "MSH-18: the message is UTF-8 and was read as such") }
     return (declared, nil)
-  }
-
-  /// The UTF-16 or UTF-32 that the bytes begin with, by their mark or by the zeros around an ASCII character.
-  package static func wide(of bytes: [UInt8]) -> HL7CharacterSet? {
-    guard bytes.count >= 4 else { return nil }
-    if bytes.starts(with: [0, 0]) { return HL7CharacterSet(known: "UTF-32BE") }
-    if bytes[2] == 0, bytes[3] == 0 { return HL7CharacterSet(known: "UTF-32LE") }
-    if bytes.starts(with: [0xFE, 0xFF]) || bytes[0] == 0 { return HL7CharacterSet(known: "UTF-16BE") }
-    return bytes.starts(with: [0xFF, 0xFE]) || bytes[1] == 0 ? HL7CharacterSet(known: "UTF-16LE") : nil
   }
 }

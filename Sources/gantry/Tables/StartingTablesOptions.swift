@@ -1,10 +1,11 @@
 internal import ArgumentParser
+internal import Encodings
 internal import OS
 internal import Settings
 internal import Templates
 internal import Topology
 
-/// `--tables`, `--parameter` and `--items`, for each command that starts a cluster.
+/// `--tables`, `--parameter`, `--items` and `--encoding`, for each command that starts a cluster.
 struct StartingTablesOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp(
@@ -18,12 +19,20 @@ struct StartingTablesOptions: ParsableArguments {
       "Fill a table of --tables from JSON, CSV, Ion or an export. One table needs no name. May be repeated.",
       valueName: "table=file"))
   var items: [String] = []
+  @Option(
+    help: ArgumentHelp(
+      "The encoding of all files of --items without a byte-order mark, as in --encoding windows-1250. Default: UTF-8.",
+      valueName: "name"))
+  var encoding: String?
 
   var isGiven: Bool { !tables.isEmpty }
 
   /// The same options for another command line.
   var words: [String] {
-    tables.map { "--tables=\($0)" } + parameter.map { "--parameter=\($0)" } + items.map { "--items=\($0)" }
+    let lists = [
+      ("tables", tables), ("parameter", parameter), ("items", items), ("encoding", encoding.map { [$0] } ?? []),
+    ]
+    return lists.flatMap { option, values in values.map { "--\(option)=\($0)" } }
   }
 
   /// What may be the path of a file that is read.
@@ -34,6 +43,8 @@ struct StartingTablesOptions: ParsableArguments {
       throw ValidationError("--parameter and --items need --tables.")
     }
     guard !(tables + items).contains("") else { throw ValidationError("--tables and --items take a file.") }
+    if encoding != nil, items.isEmpty { throw ValidationError("--encoding needs --items.") }
+    if let cause = encoding.flatMap(EncodingChoice.refusal) { throw ValidationError("--encoding: \(cause).") }
     _ = try Self.parameters(parameter)
   }
 
@@ -46,7 +57,7 @@ struct StartingTablesOptions: ParsableArguments {
     for seed in template.seeds { try given.addItems(seed.items, from: seed.place, to: seed.table) }
     for word in items {
       let (table, path) = try Self.itemFile(word, among: given.names)
-      try given.addItems(at: path, to: table)
+      try given.addItems(at: path, encoding: encoding, to: table)
     }
     for note in given.notes { Terminal.note(note) }
     return given

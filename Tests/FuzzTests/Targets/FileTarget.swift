@@ -2,8 +2,8 @@ import ItemFiles
 import Items
 
 extension FuzzTarget {
-  /// A file to import. The first byte chooses the format: `j`, `i`, `c`, or `h` for CSV whose request names the columns.
-  /// With a capital letter the file is also read through gzip.
+  /// A file to import. The first byte chooses the format: `j`, `i`, `c`, `h` for CSV whose request names the columns,
+  /// or `w` for CSV in Windows-1250. With a capital letter the file is also read through gzip.
   static let files: FuzzTarget = FuzzTarget(name: "files", samples: sampleFiles) { input in
     guard let first: UInt8 = input.first, let format: FileFormat = formats[Unicode.Scalar(first | 0x20)] else {
       return false
@@ -13,10 +13,11 @@ extension FuzzTarget {
       names: first | 0x20 == UInt8(ascii: "h") ? names : nil, keys: [names[0]],
       types: [names[1]: .number, names[2]: .binary])
     let file: [UInt8] = Array(input.dropFirst())
-    let whole: [FileRecord]? = records([file], format, layout: layout)
+    let name: String = first | 0x20 == UInt8(ascii: "w") ? "encoding=windows-1250" : ""
+    let whole: [FileRecord]? = records([file], format, name: name, layout: layout)
     let isPacked: Bool = first & 0x20 == 0
     let split: [FileRecord]? = records(
-      (isPacked ? Gzip.pack(file) : file).pieces, format, isPacked ? .gzip : .none, layout: layout)
+      (isPacked ? Gzip.pack(file) : file).pieces, format, isPacked ? .gzip : .none, name: name, layout: layout)
     try demand(whole == split, "records do not depend on how a file is split or packed")
     if format != .csv {
       let strict: [[FileRecord]?] = [[file], file.pieces].map {
@@ -35,13 +36,13 @@ extension FuzzTarget {
     return !items.isEmpty && items.count == whole?.count
   }
 
-  private static let formats: [Unicode.Scalar: FileFormat] = ["j": .json, "i": .ion, "c": .csv, "h": .csv]
+  private static let formats: [Unicode.Scalar: FileFormat] = ["j": .json, "i": .ion, "c": .csv, "h": .csv, "w": .csv]
 
   /// Nil if the file has a fault.
   private static func records(
-    _ pieces: [[UInt8]], _ format: FileFormat, _ compression: Compression = .none, layout: CSVLayout
+    _ pieces: [[UInt8]], _ format: FileFormat, _ compression: Compression = .none, name: String = "", layout: CSVLayout
   ) -> [FileRecord]? {
-    records(of: format.reader(of: GivenPieces(pieces), compression: compression, layout: layout))
+    records(of: format.reader(of: GivenPieces(pieces), named: name, compression: compression, layout: layout))
   }
 
   private static func records(of reader: any FileRecordReader) -> [FileRecord]? {

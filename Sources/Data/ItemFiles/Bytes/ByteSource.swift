@@ -10,6 +10,15 @@ extension ByteSource {
   package func checkInterruption() {}
 }
 
+/// A file that is in memory.
+package final class WholeSource: ByteSource {
+  private var bytes: [UInt8]
+
+  package init(_ bytes: [UInt8]) { self.bytes = bytes }
+
+  package func read() -> [UInt8] { exchange(&bytes, with: []) }
+}
+
 /// The raw values are the API's.
 package enum Compression: String, Sendable {
   case gzip = "GZIP"

@@ -9,23 +9,17 @@ struct Line {
 
 /// Cuts a text into lines that end with LF, CR LF or CR.
 final class LineReader {
-  private let source: (any ByteSource)?
+  private let source: any ByteSource
   private var piece: [UInt8] = []
   private var position: Int = 0
   private var count: Int = 0
   /// Lines that were given back; the next one is last.
   private var returned: [Line] = []
-  /// What ended a look ahead. It is thrown after the lines before it were read.
-  private var fault: FileFault?
 
   init(_ source: any ByteSource) { self.source = source }
 
-  /// For a text that is in memory. Reading it never fails.
-  init(text: [UInt8]) { (source, piece) = (nil, text) }
-
   func next() throws -> Line? {
     if let line: Line = returned.popLast() { return line }
-    if let fault { throw fault }
     guard try hasMore() else { return nil }
     count += 1
     var line: Line = Line(number: count)
@@ -44,20 +38,6 @@ final class LineReader {
   /// These lines come next, in their order.
   func giveBack(_ lines: some BidirectionalCollection<Line>) { returned += lines.reversed() }
 
-  /// The first answer for one of the next lines, within a bound. The lines stay unread.
-  func peek(for answer: (Line) -> Bool?) throws -> Bool? {
-    var (seen, size): ([Line], Int) = ([], 0)
-    defer { giveBack(seen) }
-    do {
-      while seen.count < FileLimits.peekLinesMax, size < FileLimits.peekBytesMax, let line: Line = try next() {
-        seen.append(line)
-        size += line.bytes.count
-        if let found: Bool = answer(line) { return found }
-      }
-    } catch let error as FileFault { fault = error }
-    return nil
-  }
-
   private func readEnd() throws -> StaticString {
     position += 1
     guard piece[position - 1] == 0x0D else { return "\n" }
@@ -67,7 +47,7 @@ final class LineReader {
   }
 
   private func hasMore() throws -> Bool {
-    if position == piece.count { (piece, position) = (try source?.read() ?? [], 0) }
+    if position == piece.count { (piece, position) = (try source.read(), 0) }
     return !piece.isEmpty
   }
 }

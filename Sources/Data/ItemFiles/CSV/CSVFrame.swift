@@ -1,6 +1,6 @@
 /// Tells the rows of a CSV file from what programs print around them: Markdown fences, a rule under the header, the count
 /// of an SQL client, the header of a joined file, and a row of totals. ``notes`` names every guess.
-package struct CSVFrame {
+struct CSVFrame {
   private enum Guess: String {
     case title = "text above the header was skipped"
     case header = "a repeat of the header was skipped"
@@ -36,12 +36,12 @@ package struct CSVFrame {
   private var totals: CSVTotals
   private var guesses: [(guess: Guess, firstLine: Int, count: Int)] = []
   /// For a first column without a name. Its numbers are kept: they may count the rows, or be identifiers.
-  package let firstName: [UInt8]?
+  let firstName: [UInt8]?
 
   /// - Parameters:
   ///   - names: those of the header; empty for a column without one.
   ///   - above: the cells of the lines above the header.
-  package init(names: [[UInt8]], keys: [[UInt8]], above: [[[UInt8]]]) throws(FileFault) {
+  init(names: [[UInt8]], keys: [[UInt8]], above: [[[UInt8]]]) throws(FileFault) {
     self.names = names
     self.keys = keys
     namedWidth = names.reversed().drop(while: \.isEmpty).count
@@ -60,14 +60,14 @@ package struct CSVFrame {
   }
 
   /// What was assumed so far.
-  package var notes: [String] {
+  var notes: [String] {
     guesses.map { "\($0.guess.rawValue) (line \($0.firstLine), \($0.count) in all)" }
   }
 
   /// Whether the cells are a row.
   ///
   /// - Parameter isQuoted: the line begins with a quotation mark, so it is no fence, rule or count.
-  package mutating func admits(_ cells: [[UInt8]], line: Int, isQuoted: Bool) throws(FileFault) -> Bool {
+  mutating func admits(_ cells: [[UInt8]], line: Int, isQuoted: Bool) throws(FileFault) -> Bool {
     if try isHeader(cells, line: line) {
       (followsHeader, closingLine) = (true, nil)
       note(.header, line: line)
@@ -91,7 +91,7 @@ package struct CSVFrame {
   }
 
   /// Refuses an admitted row that would be a wrong item.
-  package mutating func check(_ cells: [[UInt8]], line: Int, isQuoted: Bool) throws(RecordFault) {
+  mutating func check(_ cells: [[UInt8]], line: Int, isQuoted: Bool) throws(RecordFault) {
     switch totals.take(cells) {
     case .addsUp where !isQuoted:
       throw RecordFault(
@@ -106,13 +106,6 @@ package struct CSVFrame {
       note(.unnamed, line: line)
     }
     if cells.count < namedWidth { note(.short, line: line) }
-  }
-
-  /// Spreadsheets that separate with semicolons write 1500 as `1.500`.
-  package static func mayGroupThousands(_ cell: ArraySlice<UInt8>, separator: UInt8?) -> Bool {
-    guard separator == UInt8(ascii: ";") else { return false }
-    let parts = cell.drop { $0 == UInt8(ascii: "-") }.split(separator: UInt8(ascii: "."))
-    return parts.count == 2 && parts[0].count <= 3 && parts[0].first != UInt8(ascii: "0") && parts[1].count == 3
   }
 
   private mutating func note(_ guess: Guess, line: Int) {

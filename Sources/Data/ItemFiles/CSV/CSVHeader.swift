@@ -10,6 +10,8 @@ package struct CSVLayout {
   package var keys: [[UInt8]]
   /// Of the keys of the table and its indexes. Other columns are strings.
   package var types: [[UInt8]: KeyType]
+  /// Further columns that hold numbers. A header names them all.
+  package var numbers: [[UInt8]] = []
 
   package init(delimiter: UInt8? = nil, names: [[UInt8]]? = nil, keys: [[UInt8]] = [], types: [[UInt8]: KeyType] = [:])
   {
@@ -86,7 +88,7 @@ struct CSVHeader {
     let advice: String =
       similar.map { "The file has '\(text($0))', which is written differently" }
       ?? (layout.delimiter == nil
-        ? "Add a header, or give HeaderList" : "Check Delimiter, add a header, or give HeaderList")
+        ? "Add a header, or give an import a HeaderList" : "Check Delimiter, add a header, or give HeaderList")
     let keys: String = layout.keys.map { "'\(text($0))'" }.joined(separator: " and ")
     return FileFault("None of the first \(FileLimits.headerLinesMax) lines is a header that names \(keys). \(advice)")
   }

@@ -1,27 +1,23 @@
+internal import Encodings
 internal import Items
 
 /// CSV as DynamoDB imports it: keys have their types, all other cells are strings, and an empty cell is no attribute.
 final class CSVRecords: FileRecordReader {
-  private static let advice: String = "save the file as CSV UTF-8"
-
-  private let text: UTF8Source
   private let lines: LineReader
   private let layout: CSVLayout
   private var header: CSVHeader?
   private var frame: CSVFrame?
-  private var columns: [(name: [UInt8], type: KeyType)] = []
-  private var encoding: CSVEncoding = CSVEncoding()
+  private var columns: [CSVColumn] = []
   /// Lines up to this one were given back once. To give them back again could take quadratic time.
   private var lastReturned: Int = 0
 
-  init(_ text: UTF8Source, _ layout: CSVLayout) {
-    self.text = text
+  init(_ text: any ByteSource, _ layout: CSVLayout) {
     lines = LineReader(text)
     self.layout = layout
   }
 
   var notes: [String] {
-    encoding.notes + (header?.isPadded == true ? ["the header is padded, so blanks around cells were dropped"] : [])
+    (header?.isPadded == true ? ["the header is padded, so blanks around cells were dropped"] : [])
       + (frame?.notes ?? [])
   }
 
@@ -29,19 +25,10 @@ final class CSVRecords: FileRecordReader {
     guard let header: CSVHeader = try header ?? begin() else { return nil }
     while let line: Line = try lines.next() {
       do {
-        var cells: [[UInt8]] = try row(from: Self.withoutMarks(line), header)
+        let cells: [[UInt8]] = try row(from: Self.withoutMarks(line), header)
         if cells.allSatisfy({ $0[...].trimmed.isEmpty }) { continue }
         let isQuoted = line.bytes.first == UInt8(ascii: "\"")
         if try frame?.admits(cells, line: line.number, isQuoted: isQuoted) == false { continue }
-        guard !cells.contains(where: Self.isZeroFilled) else {
-          throw RecordFault("The row has a run of zero bytes; the file is damaged, and rows may be missing here")
-        }
-        guard !Self.isUTF16(cells) else {
-          throw RecordFault("The row has zero bytes as UTF-16 text has; save the whole file as CSV UTF-8")
-        }
-        if let cause: String = try encoding.convert(&cells, line: line.number, following: lines) {
-          throw RecordFault("The row \(cause); \(Self.advice)")
-        }
         try frame?.check(cells, line: line.number, isQuoted: isQuoted)
         return FileRecord(line: line.number, item: try item(cells))
       } catch let fault as RecordFault {
@@ -54,26 +41,10 @@ final class CSVRecords: FileRecordReader {
   /// Files that were joined keep their byte-order marks, and the `copy` of Windows ends them with Ctrl-Z.
   private static func withoutMarks(_ line: Line) -> Line {
     var line: Line = line
-    if line.bytes.starts(with: UTF8Source.utf8Mark) { line.bytes.removeFirst(UTF8Source.utf8Mark.count) }
+    let mark = ByteOrderMark.utf8.bytes
+    if line.bytes.starts(with: mark) { line.bytes.removeFirst(mark.count) }
     if line.end.utf8CodeUnitCount == 0, line.bytes.last == 0x1A { line.bytes.removeLast() }
     return line
-  }
-
-  /// A crash or a broken download leaves blocks of zero bytes in a file.
-  private static func isZeroFilled(_ cell: [UInt8]) -> Bool {
-    var run: Int = 0
-    for byte: UInt8 in cell {
-      run = byte == 0 ? run + 1 : 0
-      if run == FileLimits.zeroRunBytes { return true }
-    }
-    return false
-  }
-
-  /// PowerShell's `>>` appends UTF-16 to any file. Every second byte of such a row is zero.
-  private static func isUTF16(_ cells: [[UInt8]]) -> Bool {
-    var (zeros, all): (Int, Int) = (0, 0)
-    for cell: [UInt8] in cells { (zeros, all) = (zeros + cell.count { $0 == 0 }, all + cell.count) }
-    return zeros * 5 > all * 2 && !cells.contains { zip($0, $0.dropFirst()).contains { $0 == 0 && $1 == 0 } }
   }
 
   /// Nil for an empty file.
@@ -87,20 +58,19 @@ final class CSVRecords: FileRecordReader {
     else { return nil }
     let found: CSVHeader = try CSVHeader(first, layout)
     frame = try found.frame(first, layout)
-    encoding.isDeclared = text.declaresEncoding
     var names: [[UInt8]] = found.names
     lines.giveBack(first[found.lines.upperBound...])
-    if !found.lines.isEmpty,
-      let cause: String = try encoding.convert(&names, line: found.lines.lowerBound + 1, following: lines)
-    {
-      throw FileFault("The header \(cause); \(Self.advice)")
-    }
+    let line = found.lines.lowerBound + 1
     var seen: Set<[UInt8]> = []
     if let twice: Int = names.firstIndex(where: { !$0.isEmpty && !seen.insert($0).inserted }) {
-      throw FileFault("Column \(twice + 1) of the header has the name of an earlier column")
+      throw FileFault("Column \(twice + 1) of the header has the name of an earlier column", line: line)
     }
     if let name = frame?.firstName { names[0] = name }
-    columns = names.map { ($0, layout.types[$0] ?? .string) }
+    if let absent = layout.numbers.first(where: { !names.contains($0) }) {
+      throw FileFault(
+        "There is no column '\(String(decoding: absent, as: UTF8.self))', which 'numbers' lists", line: line)
+    }
+    columns = names.map { CSVColumn($0, layout, separator: found.separator) }
     header = found
     return found
   }
@@ -139,32 +109,8 @@ final class CSVRecords: FileRecordReader {
         throw RecordFault(
           "Cell \(index + 1) has no column name in the header; name the column, or quote a value with the delimiter")
       }
-      elements.append(AttributeMap.Element(name: columns[index].name, value: try value(cell, columns[index])))
+      elements.append(AttributeMap.Element(name: columns[index].name, value: try columns[index].value(cell)))
     }
     return EncodedItem(AttributeMap(lastOf: elements))
-  }
-
-  private func value(_ cell: [UInt8], _ column: (name: [UInt8], type: KeyType)) throws(RecordFault) -> AttributeValue {
-    var name: String { String(decoding: column.name, as: UTF8.self) }
-    switch column.type {
-    case .string: return .string(cell)
-    case .binary:
-      guard let bytes: [UInt8] = try? Base64.decode(Array(cell[...].trimmed)) else {
-        throw RecordFault("The key \(name) is not base 64")
-      }
-      return .binary(bytes)
-    case .number:
-      // A request with a delimiter is read as DynamoDB reads it.
-      guard layout.delimiter != nil || !CSVFrame.mayGroupThousands(cell[...].trimmed, separator: header?.separator)
-      else {
-        throw RecordFault(
-          "The key \(name) has a point before three digits, which may group thousands in a file with semicolons; "
-            + "remove the grouping, or give Delimiter if it is a decimal point")
-      }
-      do { return .number(try Number(parsing: Array(cell[...].trimmed))) } catch {
-        guard case .notNumeric = error else { throw RecordFault("The key \(name): \(error.message)") }
-        throw RecordFault("The key \(name) is not a number with only digits and a point, such as 1234.5")
-      }
-    }
   }
 }

@@ -1,7 +1,7 @@
 internal import ItemFiles
 internal import Items
 
-/// The forms that imports read, besides JSON and CSV.
+/// What is read by the readers of imports.
 extension RowFile {
   /// Unpacks gzip and zstd. Other bytes stay as they are.
   package static func unpacked(_ bytes: [UInt8], bytesMax: Int) throws(RowError) -> [UInt8] {
@@ -21,32 +21,37 @@ extension RowFile {
   /// Ion text with records `{Item: {…}}`.
   package init(ion text: String, of table: RowTable) throws(RowError) {
     let reader = FileFormat.ion.reader(of: WholeSource(Array(text.utf8)), compression: .none, layout: CSVLayout())
+    // The reader's own cause may quote a value.
+    let rows = try Self.rows(of: reader, in: table) { _ in
+      "the record is not a valid item in Ion, such as {Item: {id: \"a\"}}"
+    }
+    try self.init(rows, of: table, notes: [])
+  }
+
+  /// An import skips a bad record, but here it refuses the file.
+  static func rows(
+    of reader: any FileRecordReader, in table: RowTable, cause: (RecordFault) -> String
+  ) throws(RowError) -> [Row] {
     var rows: [Row] = []
-    while true {
-      let record: FileRecord?
-      do { record = try reader.next() } catch {
-        let fault = error as? FileFault
-        throw RowError(line: fault?.line, fault?.cause ?? "the file is not Ion text")
-      }
-      guard let record else { break }
-      // The reader's own cause may quote a value.
+    while let record = try next(of: reader) {
+      if case .failure(let fault) = record.item { throw refusal(cause(fault), line: record.line) }
       guard record.conditional == nil, let item = try? record.item.get().decode() else {
-        throw RowError(line: record.line, "the record is not a valid item in Ion, such as {Item: {id: \"a\"}}")
+        throw RowError(line: record.line, "the record must be a valid item, without a condition")
       }
       try table.checkKeyTypes(of: item, line: record.line)
       rows.append(Row(line: record.line, item: item))
     }
-    try self.init(rows, of: table, notes: [])
+    return rows
   }
-}
 
-private final class WholeSource: ByteSource {
-  private var bytes: [UInt8]
+  private static func next(of reader: any FileRecordReader) throws(RowError) -> FileRecord? {
+    do { return try reader.next() } catch {
+      let fault = error as? FileFault
+      throw refusal(fault?.cause ?? "the file cannot be read", line: fault?.line)
+    }
+  }
 
-  init(_ bytes: [UInt8]) { self.bytes = bytes }
-
-  func read() -> [UInt8] {
-    defer { bytes = [] }
-    return bytes
+  private static func refusal(_ cause: String, line: Int?) -> RowError {
+    RowError(line: line, cause.prefix(1).lowercased() + cause.dropFirst())
   }
 }

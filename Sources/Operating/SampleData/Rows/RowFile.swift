@@ -3,8 +3,7 @@ public import Items
 /// The items of a file that a person wrote or a program exported.
 ///
 /// JSON: one object for each item, in an array or one after the other, with plain values or in DynamoDB JSON; also what
-/// `aws dynamodb scan` prints, what `batch-write-item` takes and what an export to S3 holds. CSV: the names of attributes
-/// in its first line, and commas, semicolons, tabs or bars between its cells.
+/// `aws dynamodb scan` prints, what `batch-write-item` takes and what an export to S3 holds. CSV: as an import reads it.
 public struct RowFile: Sendable {
   /// In the file's order.
   public let items: [AttributeMap]
@@ -23,8 +22,7 @@ public struct RowFile: Sendable {
       }
       try self.init(JSONRows.read(bytes, of: table), of: table, notes: [])
     } else {
-      let cells = try CSVRows.read(bytes, of: table, numbers: numbers)
-      try self.init(cells.rows, of: table, notes: cells.notes)
+      try self.init(csv: bytes, of: table, numbers: numbers)
     }
   }
 

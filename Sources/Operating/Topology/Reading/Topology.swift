@@ -64,6 +64,8 @@ public struct Topology: Sendable {
     public var path: String
     /// Columns of a CSV file that hold numbers.
     public var numbers: [String]
+    /// As iconv names it.
+    public var encoding: String?
   }
 
   /// A PostgreSQL server of the cluster's own, in its data folder.

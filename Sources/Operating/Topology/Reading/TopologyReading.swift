@@ -163,7 +163,7 @@ extension Topology {
       "tables", .sections("CreateTable requests"), default: "[]",
       "The tables. Each start creates missing tables and applies changes made here since the last start."),
     SettingKey(
-      "sampleData", .sections("groups of keys (table, file, numbers, seed, patients)"), default: "none",
+      "sampleData", .sections("groups of keys (table, file, encoding, numbers, seed, patients)"), default: "none",
       "Rows for new tables, each loaded once."),
     SettingKey(
       "postgres", .any("a group of keys (name, port, standby, failover, synchronous)"), default: "none",
@@ -235,6 +235,9 @@ extension Topology {
       "file", .text("a JSON or CSV file"), default: "none",
       "The rows: JSON objects (plain values or DynamoDB JSON), or CSV with the attributes' names in its first line. "
         + "A relative path counts from the current folder or from the topology's. Without it: synthetic patients."),
+    SettingKey(
+      "encoding", .text("a name that iconv knows"), default: "UTF-8",
+      "The file's encoding, such as windows-1250. A byte-order mark overrules it."),
     SettingKey(
       "numbers", .texts("column names"), default: "[]",
       "Columns of a CSV file that hold numbers. Keys have their types from the table, all other columns are text."),

@@ -1,3 +1,4 @@
+internal import Encodings
 internal import OS
 internal import Settings
 
@@ -32,14 +33,19 @@ extension Topology {
     for name in ["seed", "patients"] where section.has(name) {
       throw section.refusal(of: name, "is for synthetic patients and cannot be used with 'file'")
     }
+    let encoding = section.has("encoding") ? try section.text("encoding") : nil
+    if let cause = encoding.flatMap(EncodingChoice.refusal) {
+      throw section.refusal(of: "encoding", "cannot be used: \(cause)")
+    }
     rowFiles.append(
       RowFilePlan(
         table: table.name, path: Self.located(try section.text("file"), beside: source),
-        numbers: try section.texts("numbers")))
+        numbers: try section.texts("numbers"), encoding: encoding))
   }
 
   private mutating func addPatients(_ section: SettingsSection, _ table: TopologyTable) throws(SettingsError) {
     guard !section.has("numbers") else { throw section.refusal(of: "numbers", "needs a 'file' with columns") }
+    guard !section.has("encoding") else { throw section.refusal(of: "encoding", "needs a 'file'") }
     guard sampleData == nil else {
       throw section.refusal(of: "table", "is the second one with patients; only one table can have them")
     }

@@ -29,13 +29,15 @@ package struct StartingTables: Sendable {
     entries.append(Entry(table: table, source: source))
   }
 
-  /// - Parameter path: a file of items, or the folder of an export.
-  package mutating func addItems(at path: String, to name: String) throws(SettingsError) {
+  /// - Parameters:
+  ///   - path: a file of items, or the folder of an export, which is always UTF-8.
+  ///   - encoding: of `--encoding`.
+  package mutating func addItems(at path: String, encoding: String?, to name: String) throws(SettingsError) {
     let place = try index(of: name, for: path)
     let table = entries[place].table.rowTable
     let isFolder = Files.exists(path + "/.")
     for file in isFolder ? try Self.dataFiles(ofExport: path) : [path] {
-      let text = try Self.text(file)
+      let text = try TableRows.text(file, encoding: isFolder ? nil : encoding, namedWith: "--encoding NAME")
       // An export has a file for each shard, even for an empty one.
       if isFolder, text.isEmpty { continue }
       let isIon = text.hasPrefix("$ion_1_0") || [".ion", ".ion.gz", ".ion.zst"].contains(where: file.hasSuffix)
@@ -85,15 +87,6 @@ package struct StartingTables: Sendable {
       throw SettingsError(file: folder, "is a folder without files in data/; name a file, or the folder of one export")
     }
     return files.map { "\(folder)/data/\($0)" }
-  }
-
-  private static func text(_ path: String) throws(SettingsError) -> String {
-    var bytes = try TextFile.bytes(
-      path, bytesMax: TableRows.fileBytesMax, tooLarge: "which is too much; load it with an import or a client")
-    do throws(RowError) { bytes = try RowFile.unpacked(bytes, bytesMax: TableRows.fileBytesMax) } catch {
-      throw SettingsError(file: path, error.message)
-    }
-    return try TextFile.text(of: bytes, in: path)
   }
 }
 

@@ -1,4 +1,5 @@
 internal import Dates
+internal import Encodings
 package import Items
 internal import SampleData
 package import Settings
@@ -7,7 +8,7 @@ internal import System
 /// The rows that a topology has for a new table.
 package struct TableRows {
   /// A larger file is for a client of its own: its items lie in memory here.
-  static let fileBytesMax = 64 << 20
+  private static let fileBytesMax = 64 << 20
 
   package var items: [AttributeMap]
   /// For people: "3 rows of orders.csv".
@@ -28,9 +29,18 @@ package struct TableRows {
       what: "\(plan.patients) synthetic patients (\(items.count) items, seed \(plan.seed), around \(day))")
   }
 
+  /// A file of rows, unpacked and decoded.
+  static func text(_ path: String, encoding: String?, namedWith advice: String) throws(SettingsError) -> String {
+    var bytes = try TextFile.bytes(
+      path, bytesMax: fileBytesMax, tooLarge: "which is too much; load it with an import or a client")
+    do throws(RowError) { bytes = try RowFile.unpacked(bytes, bytesMax: fileBytesMax) } catch {
+      throw SettingsError(file: path, error.message)
+    }
+    return try TextFile.text(of: bytes, in: path, EncodingChoice(path: path, or: encoding, namedWith: advice))
+  }
+
   private static func read(_ plan: Topology.RowFilePlan, _ table: TopologyTable) throws(SettingsError) -> TableRows {
-    let text = try TextFile.text(
-      plan.path, bytesMax: fileBytesMax, tooLarge: "which is too much for sample data; load it with a client")
+    let text = try Self.text(plan.path, encoding: plan.encoding, namedWith: "'encoding: NAME' in 'sampleData'")
     do throws(RowError) {
       let file = try RowFile(text, of: table.rowTable, numbers: plan.numbers)
       return TableRows(items: file.items, what: "\(file.items.count) rows of \(plan.path)", notes: file.notes)

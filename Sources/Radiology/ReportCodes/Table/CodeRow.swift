@@ -22,7 +22,7 @@ struct CodeRow {
     // The reader finds the header by one exact name.
     for key in ["concept", "Concept", "CONCEPT"] {
       let layout = CSVLayout(keys: [Array(key.utf8)])
-      let reader = FileFormat.csv.reader(of: TableBytes(bytes), compression: .none, layout: layout)
+      let reader = FileFormat.csv.reader(of: WholeSource(bytes), named: file, compression: .none, layout: layout)
       do {
         var rows: [CodeRow] = []
         while let record = try reader.next() { rows.append(try CodeRow(record, file: file)) }
@@ -89,14 +89,6 @@ struct CodeRow {
     }
     return Code(system: system, code: code, display: self[.display])
   }
-}
-
-private final class TableBytes: ByteSource {
-  private var bytes: [UInt8]
-
-  init(_ bytes: [UInt8]) { self.bytes = bytes }
-
-  func read() -> [UInt8] { exchange(&bytes, with: []) }
 }
 
 extension StringProtocol {

@@ -74,9 +74,9 @@ struct BulkPutRequest {
       "PerformanceTier", .text("STANDARD"))
   }
 
-  func reader(of bytes: any ByteSource) -> any FileRecordReader {
+  func reader(of bytes: any ByteSource, named name: String) -> any FileRecordReader {
     (FileFormat(rawValue: format ?? "") ?? .json)
-      .strictReader(of: bytes, compression: Compression(rawValue: compression) ?? .none)
+      .strictReader(of: bytes, named: name, compression: Compression(rawValue: compression) ?? .none)
   }
 
   private func checkModel() throws(APIError) {

@@ -34,7 +34,7 @@ final class InputFiles {
   private let bucket: any Bucket
   private let prefix: String
   private let unpacking: Compression
-  private let open: (any ByteSource) -> any FileRecordReader
+  private let open: (any ByteSource, _ name: String) -> any FileRecordReader
   private var listed: ArraySlice<StoredObject> = []
   private var listedUpTo: String?
   private var isListed: Bool = false
@@ -48,7 +48,7 @@ final class InputFiles {
   /// - Parameter unpacking: applied before the bytes are counted. Without it they count as they are stored.
   init(
     _ location: S3Location, in buckets: Buckets, from mark: Mark, unpacking: Compression = .none,
-    open: @escaping (any ByteSource) -> any FileRecordReader
+    open: @escaping (any ByteSource, _ name: String) -> any FileRecordReader
   ) throws {
     try buckets.requireFolder(location.bucket ?? "")
     bucket = try location.open(in: buckets)
@@ -108,7 +108,7 @@ final class InputFiles {
     (mark.identity, mark.tag) = (identity, tag)
     let source: ObjectSource = ObjectSource(object, in: bucket, for: job)
     let unpacked: CountedSource = CountedSource(unpacking.unpacking(source))
-    (current, counted) = ((source, open(unpacked), 0), unpacked)
+    (current, counted) = ((source, open(unpacked, object.name), 0), unpacked)
   }
 
   private func end(_ object: StoredObject, _ reader: any FileRecordReader, fault: FileFault?) -> Event {

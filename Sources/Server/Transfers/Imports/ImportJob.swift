@@ -49,7 +49,7 @@ private final class ImportRun {
     current = saved
     input = try InputFiles(
       request.source, in: kind.buckets, from: saved.mark, unpacking: Compression(rawValue: request.compression) ?? .none
-    ) { request.reader(of: $0, for: table) }
+    ) { request.reader(of: $0, named: $1, for: table) }
   }
 
   func run() throws {
@@ -76,7 +76,7 @@ private final class ImportRun {
         }
       }
     case .end(let object, _, let fault, let notes):
-      if let fault { note(fault.cause, object.name, line: nil) }
+      if let fault { note(fault.cause, object.name, line: fault.line) }
       for note: String in notes {
         current.warnings.add(note, object: object.name)
         logger.notice("an import made an assumption", metadata: ["object": "\(object.name)", "note": "\(note)"])

@@ -61,11 +61,12 @@ struct ImportRequest {
   }
 
   /// - Parameter bytes: unpacked.
-  func reader(of bytes: any ByteSource, for table: TableDefinition) -> any FileRecordReader {
+  func reader(of bytes: any ByteSource, named name: String, for table: TableDefinition) -> any FileRecordReader {
     let layout: CSVLayout = CSVLayout(
       delimiter: delimiter?.utf8.first, names: headers, keys: table.key.attributes.map(\.name),
       types: Dictionary(table.attributes.map { ($0.name, $0.type) }) { first, _ in first })
-    return (FileFormat(rawValue: format ?? "") ?? .json).reader(of: bytes, compression: .none, layout: layout)
+    return (FileFormat(rawValue: format ?? "") ?? .json).reader(
+      of: bytes, named: name, compression: .none, layout: layout)
   }
 
   private func checkModel() throws(APIError) {

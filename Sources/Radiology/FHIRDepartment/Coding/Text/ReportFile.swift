@@ -1,4 +1,4 @@
-internal import HL7
+internal import Encodings
 internal import Records
 
 /// The bytes of a report. They decide whether a program reads them, whatever the sender calls them.
@@ -10,9 +10,14 @@ package struct ReportFile: Sendable {
 
   let bytes: [UInt8]
   let contentType: String
+  private let charsetAdvice: String
 
-  package init(_ bytes: [UInt8], contentType: String? = nil) {
-    (self.bytes, self.contentType) = (bytes, contentType?.lowercased() ?? "")
+  /// - Parameter charsetAdvice: how the user names an encoding.
+  package init(_ bytes: [UInt8], contentType: String? = nil, charsetAdvice: String = "charset=NAME in the content type")
+  {
+    self.bytes = bytes
+    self.contentType = contentType?.lowercased() ?? ""
+    self.charsetAdvice = charsetAdvice
   }
 
   var form: Form {
@@ -41,24 +46,20 @@ package struct ReportFile: Sendable {
     guard bytes.count <= CodingLimits.markupBytesMax else {
       throw CodingFailure.tooLarge("file of text", bytesMax: CodingLimits.markupBytesMax)
     }
-    let (decoded, isWhole) = try characterSet().decode(bytes)
+    let charset = parameters.first { $0.hasPrefix("charset=") }.map { String($0.trimmingPrefix("charset=")) }
+    var decoder = TextDecoder(EncodingChoice(charset, namedWith: charsetAdvice))
+    let decoded = decoder.decode(bytes, isLast: true)
     let text = String(decoding: decoded, as: UTF8.self)
     let opening = text.drop { $0.isWhitespace || $0 == "\u{FEFF}" }.prefix(200).lowercased()
     guard !decoded.contains(where: { $0 < 9 }), !opening.hasPrefix("{\\rtf"), !opening.hasPrefix("%pdf-") else {
       throw CodingFailure.unknownFormat
     }
-    guard isWhole else { throw CodingFailure.lasting("The bytes are no text in the charset of the content type.") }
+    if let fault = decoder.fault {
+      // The decoder's own words for a fault without a line are about tables, or quote the sender's charset.
+      guard let line = fault.line else { throw CodingFailure.lasting("The file's format or charset is unknown.") }
+      throw CodingFailure.lasting("Line \(line): \(fault.cause).")
+    }
     let isHTML = opening.hasPrefix("<") && ["html", "<body", "<div", "<p>"].contains { opening.contains($0) }
     return try form == .html || isHTML ? ReportHTML(decoded).text : text
-  }
-
-  private func characterSet() throws -> HL7CharacterSet {
-    if let wide = HL7CharacterSet.wide(of: bytes) { return wide }
-    if String(validating: bytes, as: UTF8.self) != nil { return .utf8 }
-    guard let parameter = parameters.first(where: { $0.hasPrefix("charset=") }) else { return .western }
-    guard let named = HL7CharacterSet(String(parameter.trimmingPrefix("charset="))) else {
-      throw CodingFailure.lasting("The charset of the content type is unknown.")
-    }
-    return named
   }
 }
