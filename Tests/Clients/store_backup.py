@@ -4,7 +4,6 @@
 """
 
 import argparse
-import json
 import pathlib
 import shutil
 import subprocess
@@ -54,15 +53,12 @@ def write(release, gantry):
 
 
 def trim(archive):
-    """PostgreSQL's files are large and fit only one version, so only their lists stay. The owner names this machine."""
+    """PostgreSQL's files are large and fit only one version, so only their lists stay."""
     for path in archive.glob("postgres/*/*/*/*"):
         if path.is_symlink():
             path.unlink()
         elif path.is_dir():
             shutil.rmtree(path)
-    for path in filter(pathlib.Path.is_file, archive.glob("owner/**/*")):
-        elsewhere = {"folder": "/srv/lost", "machine": {"name": "lost", "id": "0", "mounts": "0"}}
-        path.write_text(json.dumps(json.loads(path.read_text()) | elsewhere))
 
 
 def main():

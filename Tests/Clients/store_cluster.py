@@ -128,6 +128,10 @@ def pack(folder, patterns=PACKED):
     """Every file gets the present time, which the test sets its clock by."""
     state = folder / "data/state.json"
     state.write_text(state.read_text().replace(f"{folder}/", ""))
+    # The owner of an archive names this machine.
+    for path in filter(pathlib.Path.is_file, folder.glob("**/owner/**/*")):
+        elsewhere = {"folder": "/srv/lost", "machine": {"name": "lost", "id": "0", "mounts": "0"}}
+        path.write_text(json.dumps(json.loads(path.read_text()) | elsewhere))
     now = int(time.time())
 
     def without_owner(entry):
@@ -140,7 +144,8 @@ def pack(folder, patterns=PACKED):
     with tarfile.open(fileobj=packed, mode="w") as archive:
         for path in sorted(path for pattern in patterns for path in folder.glob(pattern)):
             archive.add(path, path.relative_to(folder), filter=without_owner)
-    assert bytes(folder) not in packed.getvalue(), "a file names its folder"
+        naming = [each.name for each in archive.getmembers() if each.isfile() and bytes(folder) in (folder / each.name).read_bytes()]
+    assert not naming, f"these files name their folder: {naming}"
     return lzma.compress(packed.getvalue(), preset=9)
 
 

@@ -11,7 +11,7 @@ from signed_cluster import Credentials
 from test_stored_clusters import RELEASES
 from test_whole_backup import Machine
 
-VERSIONS = sorted({"0.4.0"} | {version for version in RELEASES if "whole backup" in stored.features(version)})
+VERSIONS = [version for version in RELEASES if "whole backup" in stored.features(version)]
 
 
 @pytest.fixture(params=VERSIONS)
