@@ -1,5 +1,5 @@
 # The binary named by --earlier-release starts the cluster. Each restart upgrades a process: first the coordinators,
-# then the nodes. Clients notice nothing, and transactions wait for the last node.
+# then the nodes. Clients notice nothing.
 title: A cluster is upgraded from an earlier release
 upgrade: true
 load:

@@ -69,11 +69,10 @@ struct PermissionTests {
     #expect(warden.leadingKeys == ["a", "8"])
   }
 
-  @Test func aResourcePolicyWaitsForTheLastNodeAndIsNeverDropped() throws {
+  @Test func aCommandKeepsItsResourcePolicy() throws {
     var definition = try #require(Catalog.sample().table(named: "single")).definition
     definition.details.policies = [AttachedPolicy(stream: "label", text: "{}", revision: 7)]
     let command = CatalogCommand.createTable(definition, createdAtMs: 1, uniqueID: Array(1...16))
     #expect(try CatalogCommand(command.encode()) == command)
-    #expect(command.neededRelease == Catalog.recordsRelease && command.withoutNotes == nil)
   }
 }

@@ -53,12 +53,6 @@ import Testing
     #expect(!model.catalog.archiveHoldsDrop(of: model.table, hasStore: true))
   }
 
-  @Test func anEarlierReleaseGetsTheCatalogInItsOwnForm() throws {
-    try apply(.changeBackups(.create(id: "1", name: "b", table: model.table.id, atMs: 5)))
-    // It ends with the release and an empty list of residency rules.
-    #expect(model.catalog.withoutBackups.encode().suffix(2) == [Catalog.backupsRelease, 0])
-  }
-
   @Test func theListHasABound() {
     let outcomes = (0...Catalog.backupsMax).map {
       model.apply(.changeBackups(.create(id: "\($0)", name: "b", table: model.table.id, atMs: 5)))

@@ -63,7 +63,7 @@ import Testing
       $0.details[index: "a"].warm = Throughput(readUnits: 1, writeUnits: 2)
       $0.details.timeToLiveChangedAtMs = 7
     }
-    #expect(table.definition.details.isAskedFor && (table.definition.replicas != nil) == hasReplicas)
+    #expect(!table.definition.details.isEmpty && (table.definition.replicas != nil) == hasReplicas)
     if !hasReplicas { #expect(table.status == .active && table.settings == before.settings) }
     #expect(table.definition(in: "b")?.details == (hasReplicas ? TableDetails() : nil), "Each region has its own.")
   }

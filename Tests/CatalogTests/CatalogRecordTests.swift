@@ -58,6 +58,5 @@ struct CatalogRecordTests {
     #expect(try CatalogCommand(command.encode()) == command)
     #expect(try Catalog(made.encode()) == made)
     #expect(try CatalogOutcome(CatalogOutcome.recordsRefused.encode()) == .recordsRefused)
-    #expect(command.neededRelease == Catalog.recordsRelease)
   }
 }

@@ -175,16 +175,6 @@ import Testing
     #expect(Set(members.places.map { $0.nodes.count(where: members.deadNodes.contains) }) == [0, 2])
   }
 
-  @Test func anEarlierReleaseSeesNoRepair() throws {
-    var region = Region(nodes: 5, shards: 4)
-    var catalog = Catalog()
-    _ = catalog.apply(.initialise(region.map))
-    region.markDead(2)
-    #expect(catalog.apply(.changeMembers(region.members)) == .done)
-    let plain = try #require(catalog.withoutRepairs?.members)
-    #expect(plain.deadNodes.isEmpty && plain.plan == nil && plain.places == region.members.places)
-  }
-
   @Test func aFifthSplitWaits() {
     var region = Region(nodes: 3, shards: 5)
     for shard in region.map.shards.prefix(4) { region.ask(.split(shard.id)) }
@@ -192,15 +182,5 @@ import Testing
       try region.members.changed(by: .split(ShardID(5)), in: region.map)
     }
     #expect(refusal?.isPassing == true)
-  }
-
-  @Test func anEarlierReleaseGetsThePlacesInItsOwnForm() throws {
-    var region = Region(nodes: 5, shards: 4)
-    var catalog = Catalog()
-    _ = catalog.apply(.initialise(region.map))
-    region.ask(.replicate(5))
-    #expect(catalog.apply(.changeMembers(region.members)) == .done)
-    let plain = try #require(try Catalog(catalog.withPlainMembers.encode()).members)
-    #expect(!plain.isExtended && plain.plan == nil && plain.moves == [] && plain.places == region.members.places)
   }
 }

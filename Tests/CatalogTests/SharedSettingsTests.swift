@@ -40,11 +40,10 @@ struct SharedSettingsTests {
     apply(.alterTable(TableAlteration(of: table(place), to: definition, atMs: atMs)), in: place)
   }
 
-  private mutating func tell(from sender: Int, to receiver: Int, isEarlierRelease: Bool = false) {
+  private mutating func tell(from sender: Int, to receiver: Int) {
     let there: String = Self.names[receiver]
-    let release = isEarlierRelease ? Catalog.handoverRelease : Catalog.newestRelease
     let times = catalogs[sender][timesOf: table(sender).id]
-    guard let command = table(sender).sharing(with: there, times: times, release: release) else { return }
+    guard let command = table(sender).sharing(with: there, times: times) else { return }
     // The first may only remove an index of the same name.
     apply(command, in: receiver)
     apply(command, in: receiver)
@@ -80,11 +79,13 @@ struct SharedSettingsTests {
     #expect((0..<3).allSatisfy { table($0).definition.timeToLive == Self.expiry })
   }
 
-  @Test mutating func aRegionOfAnEarlierReleaseIsStillFollowed() {
+  @Test mutating func anOldEntryWithoutTimesIsStillFollowed() throws {
     change(in: 0, atMs: 20) { $0.timeToLive = nil }
     settle(order: [0, 1, 2])
     change(in: 1, atMs: 30) { $0.timeToLive = Self.expiry }
-    tell(from: 1, to: 0, isEarlierRelease: true)
+    var told = try #require(table(1).definition(in: Self.names[0]))
+    told.details.timeToLiveChangedAtMs = nil
+    apply(.adoptShared(told, version: try #require(table(1).shared), uniqueID: table(1).uniqueID, times: nil), in: 0)
     #expect(table(0).definition.timeToLive == Self.expiry)
   }
 

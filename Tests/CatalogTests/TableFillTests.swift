@@ -13,7 +13,6 @@ struct TableFillTests {
     var definition: TableDefinition = TableDefinition(name: "filled", key: KeySchema(partition: key), attributes: [key])
     definition.details.fill = TableFill(job: "jobs/restore/1")
     let command: CatalogCommand = .createTable(definition, createdAtMs: 1, uniqueID: [1])
-    #expect(command.neededRelease == Catalog.backupsRelease && command.withoutNotes == nil)
     _ = catalog.apply(command)
     _ = catalog.apply(.activate(table.id, version: 1))
   }

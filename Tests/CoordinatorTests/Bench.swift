@@ -34,20 +34,25 @@ struct Bench {
   var now = Instant(nanoseconds: 1_000_000_000)
   let key = RowKey(table: TableID(1), partition: .text("p"), sort: nil)
 
-  init(_ recentChanges: RecentChanges = RecentChanges()) {
+  /// - Parameter isJustConnected: its first change then waits for the nodes to tell the time.
+  init(_ recentChanges: RecentChanges = RecentChanges(), isJustConnected: Bool = false) {
     let nodes = [NodeID(1), NodeID(2), NodeID(3)]
     coordinator = Coordinator(
       configuration: CoordinatorConfiguration(nodes: nodes), random: SeededRandom(seed: 1),
       recentChanges: recentChanges)
     _ = catalog.apply(.initialise(.initial(shards: 2, nodes: nodes, replication: 3)))
     for node in nodes { coordinator.linkUp(node, now: now) }
+    if !isJustConnected { now = now + .milliseconds(300) }
   }
 
   var put: Call { .write(ItemWrite(key: key, action: .put(EncodedItem(AttributeMap())))) }
 
-  mutating func learnCatalog() {
+  /// Returns the other requests that were sent meanwhile.
+  @discardableResult mutating func learnCatalog() -> [Sent] {
     advance(.milliseconds(20))
-    for sent in takeRequests() where sent.isCatalogRead { answer(sent, .catalog(catalog.encode())) }
+    let requests = takeRequests()
+    for sent in requests where sent.isCatalogRead { answer(sent, .catalog(catalog.encode())) }
+    return requests.filter { !$0.isCatalogRead }
   }
 
   /// Submits so many writes; returns the only one that is sent.

@@ -17,11 +17,10 @@ import Testing
     return sent
   }
 
-  @Test(arguments: [EntryVersions.timings - 1, EntryVersions.timings])
-  func onlyANodeThatKnowsTimingsIsAskedForThem(version: UInt16) throws {
+  @Test func onlyATracedCallAsksForTimings() throws {
     var bench: Bench = Bench()
     bench.learnCatalog()
-    bench.coordinator.linkUp(try bench.meetLeader(), speaks: version, now: bench.now)
+    _ = try bench.meetLeader()
     bench.coordinator.trace(1)
     // Writes would wait until the node has told its time.
     let read: Call = .get(bench.key, consistent: true)
@@ -29,7 +28,7 @@ import Testing
     let (timed, requests) = sent(bench)
     let reads: [Sent] = requests.filter { $0.isRead(of: bench.key) }
     try #require(reads.count == 2)
-    #expect(timed == (version == EntryVersions.timings ? [reads[0].request.id] : []))
+    #expect(timed == [reads[0].request.id])
     #expect(bench.coordinator.takeAttempts(of: 1).count == 1)
     #expect(bench.coordinator.takeAttempts(of: 2).isEmpty)
   }

@@ -60,8 +60,7 @@ import Testing
     #expect(bench.outcomes() == ["1 outcomeUnknown"])
   }
 
-  @Test(arguments: [Refusal.unknownTable, .expired(timeMs: 5_000_000)])
-  func aWriteInDoubtThatIsRefusedForGoodEndsAsUnknown(_ refusal: Refusal) throws {
+  @Test func aWriteInDoubtThatIsRefusedForGoodEndsAsUnknown() throws {
     var bench = Bench()
     bench.learnCatalog()
     bench.coordinator.submit(bench.put, token: 1, now: bench.now)
@@ -69,7 +68,7 @@ import Testing
     bench.coordinator.linkDown(sent.node, now: bench.now)
     bench.advance(.milliseconds(50))
     let again = try #require(bench.takeRequests().first { $0.isWrite })
-    bench.answer(again, .refused(refusal))
+    bench.answer(again, .refused(.unknownTable))
     #expect(bench.outcomes() == ["1 outcomeUnknown"])
   }
 
@@ -79,9 +78,6 @@ import Testing
     bench.learnCatalog()
     bench.coordinator.submit(bench.put, token: 1, now: bench.now)
     let sent = try #require(bench.takeRequests().first { $0.isWrite })
-    for node in [sent.node.next, sent.node.next.next] {
-      bench.coordinator.linkUp(node, speaks: EntryVersions.clocks, now: bench.now)
-    }
     bench.coordinator.linkDown(sent.node, now: bench.now)
     bench.advance(.milliseconds(50))
     let again = try #require(bench.takeRequests().first { $0.isWrite })
@@ -288,20 +284,6 @@ import Testing
       .activate(TableID(1), version: try #require(bench.catalog.table(table.id)?.settingsVersion)))
     bench.serveCatalog()
     #expect(bench.outcomes() == ["1 catalog"])
-  }
-
-  /// Coordinators are upgraded first: what only notes something is left out for a node that could not read it.
-  @Test(arguments: [EntryVersions.clocks, .max]) func aNodeIsToldWhatItReads(version: UInt16) throws {
-    var bench = Bench()
-    bench.learnCatalog()
-    for node in 1...3 { bench.coordinator.linkUp(NodeID(UInt32(node)), speaks: version, now: bench.now) }
-    let key = KeyAttribute(name: Array("PK".utf8), type: .string)
-    var definition = TableDefinition(name: "t", key: KeySchema(partition: key), attributes: [key])
-    definition.details.timeToLiveChangedAtMs = 7
-    bench.coordinator.submit(.createTable(definition, createdAtMs: 0, uniqueID: [1]), token: 1, now: bench.now)
-    let sent = try #require(bench.takeRequests().first { $0.request.shard == .metadata && !$0.isCatalogRead })
-    guard case .catalogCommand(let bytes) = sent.request.operation else { return }
-    #expect(try CatalogCommand(bytes).hasDetails == (version == .max))
   }
 
   /// A client that polls after `DeleteTable` finds the table gone at its first look.

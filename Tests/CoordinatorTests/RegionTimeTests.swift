@@ -13,12 +13,11 @@ import Testing
     .time(ClockAnswer(answeredAt: bench.now.nanoseconds, earliestMs: ms, latestMs: ms + 10))
   }
 
-  /// Its links speak this release's protocol.
-  private func bench() -> Bench {
-    var bench = Bench()
-    bench.learnCatalog()
-    for node in [1, 2, 3] { bench.coordinator.linkUp(NodeID(UInt32(node)), speaks: .max, now: bench.now) }
-    return bench
+  /// A coordinator that has just connected, and the readings of its clock that it has sent.
+  private func connected() -> (Bench, [Sent]) {
+    var bench = Bench(isJustConnected: true)
+    let told = bench.learnCatalog().filter(\.isReading)
+    return (bench, told)
   }
 
   private func issuedAtMs(_ bench: inout Bench, token: UInt64) throws -> UInt64 {
@@ -29,10 +28,9 @@ import Testing
   }
 
   @Test func changesBearTheTimeThatNodesTell() throws {
-    var bench = bench()
-    let told = bench.takeRequests().filter(\.isReading)
-    #expect(Set(told.map(\.node)).count == 3)
-    bench.answer(told[0], Self.time(bench))
+    var (bench, readings) = connected()
+    #expect(Set(readings.map(\.node)).count == 3)
+    bench.answer(readings[0], Self.time(bench))
     #expect((Self.regionMs...Self.regionMs + 10).contains(try issuedAtMs(&bench, token: 1)))
     // It goes on by the time that passes, whatever the wall clock does.
     bench.advance(.seconds(3))
@@ -40,16 +38,16 @@ import Testing
   }
 
   @Test func theOwnClockAloneLetsNothingExpire() {
-    var bench: Bench = bench()
+    let (bench, readings) = connected()
     #expect(bench.coordinator.ageTimeMs(now: bench.now) == nil)
-    bench.answer(bench.takeRequests().filter(\.isReading)[0], Self.time(bench))
+    bench.answer(readings[0], Self.time(bench))
     #expect(bench.coordinator.ageTimeMs(now: bench.now) == Self.regionMs)
   }
 
   /// The node takes a reading that brings back what its own clock showed just before.
   @Test func theSecondReadingFollowsAtOnce() throws {
-    var bench = bench()
-    let first = try #require(bench.takeRequests().first(where: { $0.isReading }))
+    var (bench, readings) = connected()
+    let first = try #require(readings.first)
     #expect(first.reading?.takenAfter == 0)
     bench.answer(first, Self.time(bench))
     let second = try #require(bench.takeRequests().first { $0.isReading && $0.node == first.node })
@@ -60,16 +58,16 @@ import Testing
 
   /// A node that stood still tells a time of long ago.
   @Test func aLateAnswerIsNotBelieved() throws {
-    var bench = bench()
-    let told = try #require(bench.takeRequests().first(where: { $0.isReading }))
+    var (bench, readings) = connected()
+    let told = try #require(readings.first)
     bench.advance(.seconds(20))
     bench.answer(told, Self.time(bench))
     #expect(try issuedAtMs(&bench, token: 1) < 2_000_000)
   }
 
   @Test func theFirstChangeWaitsForTheTimeAMoment() throws {
-    var bench = bench()
-    let told = try #require(bench.takeRequests().first(where: { $0.isReading }))
+    var (bench, readings) = connected()
+    let told = try #require(readings.first)
     bench.coordinator.submit(bench.put, token: 1, now: bench.now)
     #expect(!bench.takeRequests().contains(where: { $0.isWrite }))
     bench.answer(told, Self.time(bench))

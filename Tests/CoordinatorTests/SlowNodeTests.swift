@@ -4,14 +4,18 @@ import Messages
 import Testing
 
 struct SlowNodeTests {
-  /// Runs one call against nodes that take so long for each answer.
+  /// Runs one call against nodes that take so long for each of its answers. They answer pings at once.
   private func outcomes(of call: Call, _ answer: Answer, delayMs: UInt64, _ bench: inout Bench) -> [String] {
     bench.learnCatalog()
     bench.coordinator.submit(call, token: 1, now: bench.now)
     var queue: [(due: Instant, sent: Sent)] = []
     for _ in 0...500 {
-      for sent in bench.takeRequests() where sent.isWrite || sent.isRead(of: bench.key) {
-        queue.append((bench.now + .milliseconds(delayMs), sent))
+      for sent in bench.takeRequests() {
+        if sent.isWrite || sent.isRead(of: bench.key) {
+          queue.append((bench.now + .milliseconds(delayMs), sent))
+        } else {
+          bench.answer(sent, .refused(.notLeader(leader: nil)))
+        }
       }
       bench.advance(.milliseconds(20))
       while let next = queue.first, next.due <= bench.now { bench.answer(queue.removeFirst().sent, answer) }

@@ -31,29 +31,21 @@ struct TransactionEvidenceTests {
       let stage: UpgradeFinding.Stage = number < 5 ? .noNode : number < 15 ? .someNodes : .allProcesses
       return UpgradeFinding.Attempt(
         number: number, sentSeconds: Double(number), stageWhenSent: stage, stageWhenAnswered: stage,
-        outcome: number < 16 ? .aborted : .committed, itemsFound: number < 16 ? 0 : 4)
+        outcome: .committed, itemsFound: 4)
     }
     change(&attempts)
     let finding = UpgradeFinding(attempts: attempts)
     return finding.violation ?? finding.gap ?? "held"
   }
 
-  @Test func transactionsWaitForTheLastNodeAndWorkAfterwards() {
+  @Test func transactionsAreAtomicDuringAnUpgradeAndWorkAfterwards() {
     #expect(upgrade { _ in } == "held")
-    #expect(upgrade { $0[9].outcome = .committed }.contains("before the last node"))
     #expect(upgrade { $0[25].outcome = .aborted }.contains("failed after"))
-    #expect(upgrade { $0[9].itemsFound = 4 }.contains("(aborted) left 4"))
+    #expect(upgrade { $0[9].outcome = .aborted }.contains("(aborted) left 4"))
     #expect(upgrade { $0[25].itemsFound = 2 }.contains("(committed) left 2"))
     #expect(upgrade { $0.removeLast(15) }.contains("never complete"))
     #expect(upgrade { $0.removeLast(8) }.contains("only 2"))
     #expect(upgrade { $0.removeSubrange(5..<15) }.contains("only 0"))
-  }
-
-  @Test func anEarlierReleaseWithTransactionsNeedNotRefuseThem() {
-    let verdict = upgrade { attempts in
-      for place in attempts.indices { (attempts[place].outcome, attempts[place].itemsFound) = (.committed, 4) }
-    }
-    #expect(verdict == "held")
   }
 
   @Test(arguments: [(String?.none, "--earlier-release FILE"), ("/", "not a program"), ("/proc/self/exe", "running")])

@@ -7,9 +7,8 @@ import Testing
 
 @Suite struct DeadNodeTests {
   /// Four nodes, of which the third has just died.
-  private func cluster(earlier: NodeID? = nil) throws -> TestCluster {
+  private func cluster() throws -> TestCluster {
     let cluster = TestCluster(nodes: 4) { $0.repairAfter = .seconds(3) }
-    if let earlier { cluster.protocolVersions[earlier] = EntryVersions.repairs - 1 }
     for node in cluster.nodes { node.wallTimeMs = 1_800_000_000_000 }
     try cluster.start()
     try #require(cluster.run { cluster[NodeID(1)].running.catalog?.shardMap != nil })
@@ -20,14 +19,6 @@ import Testing
 
   private func isRepaired(_ cluster: TestCluster) -> Bool {
     cluster.run(ticks: 1_500) { cluster[NodeID(1)].running.members?.groups(on: NodeID(3)) == [] }
-  }
-
-  @Test func aRepairWaitsUntilEveryNodeIsUpgraded() throws {
-    let cluster = try cluster(earlier: NodeID(4))
-    #expect(!isRepaired(cluster))
-    #expect(cluster.nodes.allSatisfy { $0.node?.members == nil })
-    cluster.protocolVersions = [:]
-    #expect(isRepaired(cluster))
   }
 
   /// A salvage is refused while every group seems to have a majority.

@@ -99,9 +99,8 @@ import Testing
     #expect(try table.faults("all") == [])
   }
 
-  @Test func deleteLanesStartOnceEveryNodeReadsThemAndOutliveRestarts() throws {
+  @Test func deleteLanesOutliveRestarts() throws {
     let cluster = TestCluster(shards: 4)
-    for node in cluster.nodes { cluster.protocolVersions[node.id] = EntryVersions.deleteLanes - 1 }
     try cluster.start()
     let table = try IndexedTable(cluster)
     func moveAll(_ round: Int) throws {
@@ -112,10 +111,6 @@ import Testing
       cluster.nodes.map { $0.running.replicas.compactMap { $0.shard?.deleteLanes.since } }
     }
     for round in 0..<3 { try moveAll(round) }
-    #expect(starts() == [[], [], []])
-
-    cluster.protocolVersions = [:]
-    for round in 3..<6 { try moveAll(round) }
     // The stores are flushed meanwhile.
     _ = cluster.run(ticks: 700)
     let started = starts()

@@ -380,23 +380,11 @@ import Testing
       slow.heldLane = .journal
     }
     #expect(ask(cluster, .split(ShardID(1))) == accepted)
+    _ = cluster.run(ticks: 200)
+    slow.running.replica(.metadata)?.handOver(now: slow.now)
     #expect(cluster.run { other.status(of: "orders") == .active })
     slow.heldLane = nil
     try countAll(cluster, #require(other.running.catalog?.table(named: "orders")).id)
-  }
-
-  @Test(arguments: [MemberRequest.split(ShardID(1)), .replicate(1)])
-  func splitsAndReplicationWaitForTheLastUpgrade(request: MemberRequest) throws {
-    let cluster = TestCluster()
-    for node in cluster.nodes { cluster.protocolVersions[node.id] = EntryVersions.splits - 1 }
-    try cluster.start()
-    _ = try cluster.makeTable()
-    cluster.linkAll()
-    let refusal = "this change is possible once every node was seen to run a release that has splits"
-    #expect(ask(cluster, request) == .refused(.failed(refusal)))
-    cluster.protocolVersions = [:]
-    _ = cluster.run(ticks: 20)
-    #expect(ask(cluster, request) == accepted)
   }
 
   @Test func aReplicaThatNeverArrivedIsNotLostWhenItsMoveIsTakenBack() throws {

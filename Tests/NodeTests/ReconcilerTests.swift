@@ -219,16 +219,6 @@ import Testing
     #expect(next() == ([], []))
   }
 
-  @Test mutating func whatANewReleaseBringsIsUsedOnceEveryNodeReadsIt() {
-    catalog = Catalog()
-    _ = catalog.apply(.initialise(ShardMap.initial(shards: 1, nodes: [NodeID(1)], replication: 1)))
-    #expect(reconciler.next(catalog, now: now, readable: { 0 }).commands == [])
-    let command = CatalogCommand.useRelease(Catalog.newestRelease)
-    #expect(reconciler.next(catalog, now: now, readable: { Catalog.newestRelease }).commands == [command])
-    _ = catalog.apply(command)
-    #expect(reconciler.next(catalog, now: now, readable: { Catalog.newestRelease }).commands == [])
-  }
-
   /// A table with a replica in eu-west-1 that every shard knows of.
   private mutating func replicated() throws -> Table {
     let table = try activeTable()
@@ -292,8 +282,7 @@ import Testing
     #expect(next().commands == [.completeReplica("eu-west-1", of: table.id)])
   }
 
-  /// An earlier release sends no report.
-  @Test mutating func aNewReplicaAlsoServesOnceItsSourceCallsItActive() throws {
+  @Test mutating func aNewReplicaWaitsForTheReportEvenIfItsSourceCallsItActive() throws {
     let table = try replicated()
     var source = catalog
     catalog = try newRegion(for: table)
@@ -306,11 +295,7 @@ import Testing
     let again = try #require(next().tasks.first)
     let active = source.apply(.completeReplica("eu-west-1", of: table.id))
     reconciler.answered(again.id, from: "us-east-1", .catalogOutcome(active.encode()), now: now)
-    #expect(next().commands == [], "This release would have sent a report.")
-    now = now + .seconds(1)
-    let last = try #require(next().tasks.first)
-    reconciler.answered(last.id, from: "us-east-1", .catalogOutcome(active.encode()), isEarlierRelease: true, now: now)
-    #expect(next().commands == [.completeReplica("us-east-1", of: TableID(1))])
+    #expect(next().commands == [])
   }
 
   @Test mutating func aReplicaFailsWhereItsRegionHasAnotherTableOfThatName() throws {

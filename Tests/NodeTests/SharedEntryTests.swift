@@ -40,14 +40,11 @@ import Testing
     return write
   }
 
-  @Test(arguments: [true, false]) func theNextLeaderKnowsEachPut(areAllUpgraded: Bool) throws {
-    for node in cluster.nodes where !areAllUpgraded {
-      cluster.protocolVersions[node.id] = EntryVersions.sharedEntries - 1
-    }
+  @Test func theNextLeaderKnowsEachPut() throws {
     try cluster.start()
     let table = try cluster.makeTable()
     let leader = try #require(cluster.leader(of: ShardID(1)))
-    #expect(try countTogether(in: table, on: leader) == (areAllUpgraded ? 1 : 4))
+    #expect(try countTogether(in: table, on: leader) == 1)
     leader.kill()
     #expect(cluster.ask(.read(table, "k"))?.counter == 4)
     #expect(try countTogether(in: table, on: #require(cluster.leader(of: ShardID(1)))) == 0)

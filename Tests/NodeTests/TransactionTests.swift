@@ -97,19 +97,3 @@ import Testing
     #expect(counters[0] == 2)
   }
 }
-
-@Suite struct TransactionReleaseTests {
-  @Test func transactionsWaitForTheLastNode() throws {
-    let cluster = TestCluster()
-    for node in cluster.nodes { cluster.protocolVersions[node.id] = EntryVersions.transactions - 1 }
-    try cluster.start()
-    _ = try cluster.makeTable()
-    let leader = try #require(cluster.leader(of: .metadata))
-    for node in cluster.nodes where node !== leader {
-      _ = cluster.run(ticks: 20)
-      #expect(leader.running.catalog?.release == 0)
-      cluster.protocolVersions[node.id] = EntryVersions.transactions
-    }
-    #expect(cluster.run { leader.running.catalog?.release == Catalog.transactionsRelease })
-  }
-}

@@ -6,6 +6,7 @@ import Node
 import SimulatedDisk
 import Telemetry
 import Testing
+import Transport
 
 @testable import Runtime
 
@@ -63,7 +64,7 @@ import Testing
     let metrics = RegionMetrics(region: "r", AdminState(loops: 1))
     let page = try JSONValue(parsing: StatusPage.status(alone.node, name: "n1", now: alone.now, metrics))
     #expect(page["ready"]?.bool == true && page["diskFull"]?.bool == false)
-    #expect(try #require(page["protocol"]?.integer) >= Int(EntryVersions.deleteLanes))
+    #expect(page["protocol"]?.integer == Int(TransportLimits.protocolVersion))
     let groups = try #require(page["groups"]?.elements)
     #expect(groups.map { $0["id"]?.integer } == [0, 1, 2])
     #expect(groups.allSatisfy { $0["healthy"]?.bool == true && $0["role"]?.text == "leader" })

@@ -138,10 +138,4 @@ import Testing
     #expect(cluster.run(for: .seconds(10)) { allRest })
     #expect(!hasNewLeader)
   }
-
-  @Test func noGroupBeginsToRestBesideAnEarlierRelease() {
-    cluster.node(leader)?.heard(followers[0], speaks: EntryVersions.rest - 1)
-    replica(leader)?.wake()
-    #expect(!cluster.run(for: .seconds(3)) { replica(leader)?.isResting == true })
-  }
 }

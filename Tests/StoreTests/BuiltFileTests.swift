@@ -72,7 +72,6 @@ import Testing
   @Test(arguments: BuiltFileTests.shapes) func copiesAreAboutAsLargeAsACompactedStore(tables: [Int]) throws {
     let source = try open()
     fill(source, tables: tables, bytes: 2 << 20)
-    source.mayRewrite = true
     let compaction = StoreCompaction(of: source)
     while let job = compaction.nextJob(metadata: [1]) {
       try job.run()

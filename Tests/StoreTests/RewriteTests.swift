@@ -9,7 +9,6 @@ extension StoreWorld {
   var edition: UInt64 { store.sortedState.edition }
 
   @discardableResult func compact() -> StoreError? {
-    store.mayRewrite = true
     let compaction = StoreCompaction(of: store)
     while let job = step(of: compaction) {
       if let error = run(job) { return error }
@@ -34,7 +33,6 @@ extension StoreWorld {
     body(&configuration.sorted)
     store.close()
     try reopen()
-    store.mayRewrite = true
   }
 
   fileprivate mutating func remove(prefix: UInt8) {
@@ -77,7 +75,6 @@ extension SimulatedDisk {
         #expect(world.store.applied >= durable && disk.databases.count == 1)
       }
       if step >= 38 || compaction.isDone { compaction = StoreCompaction(of: world.store) }
-      world.store.mayRewrite = true
       world.apply(1)
       let job =
         switch step {
@@ -139,12 +136,11 @@ extension SimulatedDisk {
     Issue.record("The compaction never ended.")
   }
 
-  @Test func onlyShortSpaceALargeDatabaseOrAnEarlierReleaseMergeInPlace() throws {
-    for reason in 0..<4 {
+  @Test func onlyShortSpaceOrALargeDatabaseMergeInPlace() throws {
+    for reason in 0..<3 {
       var world = try prepare(SimulatedDisk())
       if reason == 1 { try world.limit { $0.freeDiskBytes = { 1 << 10 } } }
       if reason == 2 { try world.limit { $0.rewriteDatabaseFactorMax = 1 } }
-      world.store.mayRewrite = reason != 3
       world.mergeAll()
       #expect(world.store.sortedFileCount == 0 && world.edition == (reason == 0 ? 1 : 0))
       try world.check()

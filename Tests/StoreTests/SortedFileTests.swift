@@ -26,7 +26,6 @@ extension StoreWorld {
 
   @discardableResult mutating func flushSorted(entries: Int) -> StoreError? {
     apply(entries)
-    store.mayWriteSortedFiles = true
     return run(flushJob())
   }
 
@@ -95,7 +94,6 @@ extension SimulatedDisk {
     var world = try StoreWorld.withSortedFiles(SimulatedDisk(), seed: 6)
     for round in 0..<30 {
       world.apply(4)
-      world.store.mayWriteSortedFiles = true
       let job = try #require(world.store.merge(all: round % 7 == 0) ?? world.flushJob())
       try job.run()
       try world.check()
@@ -106,16 +104,6 @@ extension SimulatedDisk {
     }
   }
 
-  @Test func noFileIsWrittenBeforeItIsAllowed() throws {
-    let disk = SimulatedDisk()
-    var world = try StoreWorld.withSortedFiles(disk, seed: 7)
-    world.apply(5)
-    world.run(world.flushJob())
-    #expect(disk.sortedPaths.isEmpty)
-    world.flushSorted(entries: 5)
-    #expect(disk.sortedPaths.count == 1)
-  }
-
   @Test func flushesAloneKeepTheFilesFewAndSmall() throws {
     let disk = SimulatedDisk()
     var world = try StoreWorld.withSortedFiles(disk, seed: 8)
@@ -123,7 +111,7 @@ extension SimulatedDisk {
       world.flushSorted(entries: 3)
       world.run(world.store.checkpoint())
       let bytes = disk.sortedPaths.reduce(0) { $0 + (disk.content($1)?.count ?? 0) }
-      #expect(bytes <= 2 * (disk.content("\(StoreWorld.directory)/shard.1.db")?.count ?? 0))
+      #expect(bytes <= 2 * world.store.openWriter.databaseBytes)
       #expect(world.store.sortedFileCount <= 20)
     }
     world.mergeAll()

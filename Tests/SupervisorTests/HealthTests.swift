@@ -95,18 +95,9 @@ import Testing
     #expect(status.problems.contains { $0.hasPrefix("n3 is down and not a member") } == isExcluded)
   }
 
-  private func view(of nodes: [Int], nodeMax: Int? = nil) -> MembersView {
+  private func view(of nodes: [Int], nodeMax: Int = 0) -> MembersView {
     let members = nodes.map { MembersView.Member(node: $0, name: "n\($0)", leaving: false, address: "") }
     return MembersView(version: 3, members: members, movesLeft: 0, nodeMax: nodeMax)
-  }
-
-  @Test func theMembersOfAReleaseWithoutZonesAreRead() throws {
-    let answer = """
-      {"version":2,"members":[{"node":4,"name":"n4","address":"h:1","leaving":false}],
-       "plan":{"kind":"add","node":4,"moved":1},"move":{"shard":2,"from":1,"to":4},"movesLeft":2}
-      """
-    let view = try JSONCoding.decode(MembersView.self, from: answer.utf8)
-    #expect(view.text == "n4 is being added: shard 2 moves from node 1 to n4, 2 of 3 left")
   }
 
   @Test func aMoveThatWaitsForADeadNodeSaysSo() {

@@ -1,4 +1,5 @@
 import Items
+import Telemetry
 import Testing
 
 @testable import Admin
@@ -41,8 +42,9 @@ private func group(
   }
 
   @Test(
-    arguments: [(["13", "13"], nil), (["null", "null"], nil), (["14", "null", "13"], "n2, n3")] as [([String], String?)]
-  )
+    arguments: [
+      (["18", "18"], nil), (["19", "18"], "n2"), (["18", "null", "17"], "n2, n3; \(Release.upgradeAdvice)"),
+    ] as [([String], String?)])
   func nodesThatAnUpgradeHasNotReachedAreNamed(versions: [String], earlier: String?) throws {
     var status = ClusterStatus(cluster: "c", regions: [], processes: [])
     status.reports = try versions.enumerated().map { place, version in

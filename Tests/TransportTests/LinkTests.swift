@@ -43,16 +43,16 @@ import Transport
     let port = try await fixture.listen()
     try await fixture.run { world in
       world.options.backOffMax = .milliseconds(10)
-      world.dial(port, local: World.handshake("client", version: 1))
+      world.dial(port, local: World.handshake("client", version: 17, oldest: 2))
     }
     try await fixture.until("several refusals") { $0.dialed.failures.count >= 3 }
     try await fixture.run { world in
-      let own = TransportLimits.protocolVersion
       let told = world.warnings.all.filter { $0.hasPrefix("cannot connect to a peer") }
-      let reason =
-        "refused with 426: protocol version 1 is not \(TransportLimits.oldestProtocolVersion) to \(own): "
-        + "run releases of gantry that are at most one apart"
-      #expect(told == ["cannot connect to a peer: \(reason)"])
+      #expect(told.count == 1 && told[0].contains("protocol version 2 to 17 is not 18"))
+      let refused = try #require(world.warnings.all.first { $0.hasPrefix("transport refused a peer") })
+      for warning in [told[0], refused] {
+        #expect(warning.contains("stop the whole cluster") && warning.contains("node by node to 0.4.0"))
+      }
     }
     try await fixture.stop()
   }

@@ -24,7 +24,7 @@ extension Catalog {
     }
     if release >= Self.timeToLiveRelease {
       if definition.details.timeToLiveChangedAtMs == nil {
-        // A region of an earlier release does not say when it changed the time to live.
+        // Old entries do not say when the time to live was changed.
         wanted.dateTimeToLive(since: old.definition, atMs: version.ms)
       } else {
         wanted.timeToLiveSetting = max(old.definition.timeToLiveSetting, definition.timeToLiveSetting)
@@ -95,13 +95,9 @@ extension Table {
   }
 
   /// The command that tells a region of the shared settings; nil if they were never changed.
-  /// - Parameter release: the newest that both regions use.
-  public func sharing(with region: String, times: SettingTimes, release: UInt8) -> CatalogCommand? {
+  public func sharing(with region: String, times: SettingTimes) -> CatalogCommand? {
     guard let shared, var there: TableDefinition = definition(in: region) else { return nil }
-    if release >= Catalog.timeToLiveRelease {
-      there.details.timeToLiveChangedAtMs = definition.timeToLiveSetting.changedAtMs
-    }
-    let times = release >= Catalog.settingTimesRelease ? times : nil
+    there.details.timeToLiveChangedAtMs = definition.timeToLiveSetting.changedAtMs
     return .adoptShared(there, version: shared, uniqueID: uniqueID, times: times)
   }
 

@@ -39,7 +39,7 @@ public enum CatalogCommand: Equatable, Sendable {
   /// No region has anything of that replica any more.
   case forgetReplica(String, of: TableID)
   /// From another region: what all replicas of the table with that unique id have in common is as in that definition.
-  /// A region of an earlier release sends no times.
+  /// Old entries have no times.
   case adoptShared(TableDefinition, version: ItemVersion, uniqueID: [UInt8], times: SettingTimes? = nil)
   /// Every other region has heard of it.
   case completeShare(ItemVersion, of: TableID)
@@ -90,7 +90,7 @@ public enum CatalogOutcome: Equatable, Sendable {
   case lastWholeReplica
   /// An index of the table is being made.
   case indexesInUse
-  /// The table has replicas in other regions, and a node may run an earlier release, which cannot delete it then.
+  /// Only old entries have this outcome: they could not delete a table with replicas in other regions.
   case hasReplicas
   /// A residency rule does not keep an attribute that is a key of the table, or of one of its indexes.
   case residencyForbids(attribute: [UInt8])

@@ -94,11 +94,4 @@ extension Catalog {
     get { settingTimes[table] ?? SettingTimes() }
     set { settingTimes[table] = newValue == SettingTimes() ? nil : newValue }
   }
-
-  /// The catalog for a process that cannot read the times.
-  public var withoutSettingTimes: Catalog {
-    var copy = self
-    copy.settingTimes = [:]
-    return copy
-  }
 }

@@ -42,8 +42,7 @@ public struct AttachedPolicy: Equatable, Sendable {
   }
 }
 
-/// Settings of a table that its shards need not know, and that releases before ``EntryVersions/tableDetails`` cannot read.
-/// Each region has its own.
+/// Settings of a table that its shards need not know. Each region has its own.
 public struct TableDetails: Equatable, Sendable {
   /// The ARN of the key that the table is said to be encrypted with; nil: the one that every table has.
   public var encryptionKey: String?
@@ -90,10 +89,4 @@ public struct TableDetails: Equatable, Sendable {
   }
 
   public mutating func keepIndexes(_ isKept: (String) -> Bool) { indexes = indexes.filter { isKept($0.key) } }
-
-  /// Whether somebody asked for something in them, beside what is noted of other changes.
-  public var isAskedFor: Bool {
-    encryptionKey != nil || !capacity.isEmpty || indexes.keys.contains { $0.first != "#" } || !policies.isEmpty
-      || fill != nil || !options.isEmpty
-  }
 }

@@ -9,8 +9,3 @@ public enum TableOption: UInt8, CaseIterable, Sendable {
   case replicaOverrides = 10
   case settingsReplication = 11
 }
-
-extension TableDefinition {
-  /// Whether only processes that speak ``EntryVersions/tableOptions`` can read it.
-  public var needsOptionsRelease: Bool { !details.options.isEmpty || !vectorIndexes.isEmpty }
-}

@@ -163,14 +163,11 @@ extension Coordinator {
 
   /// By the shard's time the change is too old: one that was never in doubt is issued anew, under another number. The shard
   /// may have forgotten everything up to the old one. A change in doubt keeps its number and gets only the shard's time. The
-  /// shard then refuses it if it has forgotten that number, which nodes of early releases cannot tell.
+  /// shard then refuses it if it has forgotten that number.
   private func expired(_ timeMs: UInt64, _ call: PendingCall, now: Instant) {
     Probes.hit(.clockFollowsAShard)
     time.follow(call.shard, to: timeMs, now: now)
     if call.isInDoubt {
-      guard !links.contains(where: { $0.isUp && $0.speaks < EntryVersions.clocks }) else {
-        return finish(call.token, .failed(.outcomeUnknown))
-      }
       call.stamp?.issuedAtMs = timeMs
     } else {
       if let stamp = call.stamp { numbers.settle(stamp) }

@@ -13,7 +13,7 @@ public struct CallAttempt: Sendable {
   public internal(set) var endedAt: Instant?
   public internal(set) var isAnswered: Bool = false
   public internal(set) var refusal: Refusal?
-  /// Nil if the node runs an earlier release, is reached by a detour, or times too many requests already.
+  /// Nil if the node is reached by a detour, or times too many requests already.
   public internal(set) var timing: RequestTiming?
   /// That of the replica that answered; 0 if none did.
   public internal(set) var term: UInt64 = 0
@@ -83,13 +83,13 @@ extension Coordinator {
 
   public func takeAttempts(of token: UInt64) -> [CallAttempt] { traced.take(token) }
 
-  /// Asks the node for the request's timing if its call is traced. A node of an earlier release is not asked.
+  /// Asks the node for the request's timing if its call is traced.
   func noteAttempt(_ request: UInt64, of call: PendingCall, to node: NodeID, now: Instant) {
     let attempt = CallAttempt(
       shard: call.shard, node: node, isToQuorum: configuration.placeInQuorum != nil, sentAt: now, request: request)
     guard traced.sent(attempt, for: procedures.owner(of: call.token) ?? call.token), detours.relay(for: node) == nil,
-      let link: Int = links.firstIndex(where: { $0.node == node && $0.speaks >= EntryVersions.timings })
+      let position = link(to: node)
     else { return }
-    links[link].timed.append(request)
+    links[position].timed.append(request)
   }
 }

@@ -27,8 +27,8 @@ struct RunningProcedures {
   /// By the caller's token.
   fileprivate var runs: [UInt64: Run] = [:]
   fileprivate var deadlines: Deque<(at: Instant, token: UInt64)> = []
-  /// Runs that wait for a catalog that allows them.
-  fileprivate var unstarted: [(token: UInt64, since: Instant)] = []
+  /// Runs that wait for the first shard map.
+  fileprivate var unstarted: [UInt64] = []
   /// Runs whose round is complete.
   fileprivate var ready: Deque<UInt64> = []
   /// The run that waits for each request.
@@ -58,20 +58,17 @@ struct RunningProcedures {
 }
 
 extension Coordinator {
-  /// How long a procedure waits for the region to allow it. A new cluster needs a moment; a half-upgraded one never does.
-  private static let releasePatience: Span = .seconds(1)
-
   func start(_ procedure: any Procedure, token: UInt64, now: Instant) {
     let deadline: Instant = now + configuration.callTimeout
     procedures.runs[token] = RunningProcedures.Run(procedure: procedure, deadline: deadline)
     procedures.deadlines.append((deadline, token))
-    guard catalog.release >= procedure.release else { return procedures.unstarted.append((token, now)) }
+    guard catalog.shardMap != nil else { return procedures.unstarted.append(token) }
     procedures.ready.append(token)
     advanceProcedures(now: now)
   }
 
   func tickProcedures(now: Instant) {
-    startAllowed(now: now)
+    startWaiting(now: now)
     var overdue: [UInt64] = []
     while let (deadline, token) = procedures.deadlines.first {
       if let run = procedures.runs[token], run.deadline == deadline {
@@ -84,22 +81,15 @@ extension Coordinator {
     advanceProcedures(now: now)
   }
 
-  private func startAllowed(now: Instant) {
-    guard !procedures.unstarted.isEmpty else { return }
-    let waiting: [(token: UInt64, since: Instant)] = procedures.unstarted
-    procedures.unstarted = []
-    for (token, since) in waiting {
+  private func startWaiting(now: Instant) {
+    for token in exchange(&procedures.unstarted, with: []) {
       guard let run = procedures.runs[token] else { continue }
-      if catalog.release >= run.procedure.release {
+      if catalog.shardMap != nil {
         procedures.ready.append(token)
-      } else if catalog.shardMap != nil, catalogHeardAt.since(since) >= Self.releasePatience {
-        let text: String =
-          "This operation needs a newer release on every node of the region. Upgrade and start all nodes."
-        end(token, .failed(.unavailable(text)))
       } else if run.deadline <= now {
         end(token, .failed(.noLeader(of: .metadata)))
       } else {
-        procedures.unstarted.append((token, since))
+        procedures.unstarted.append(token)
       }
     }
   }

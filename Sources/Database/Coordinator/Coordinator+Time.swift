@@ -11,8 +11,7 @@ extension Coordinator {
 
   func compareClocks(now: Instant) {
     guard let ownTimeMs = time.ownTimeMs(now) else { return }
-    for place in links.indices
-    where links[place].isUp && links[place].speaks >= EntryVersions.clocks && links[place].teller.isDue(now) {
+    for place in links.indices where links[place].isUp && links[place].teller.isDue(now) {
       let reading = ClockReading(
         teller: .coordinator(configuration.name), wallTimeMs: ownTimeMs,
         takenAfter: links[place].teller.answeredAt)
@@ -41,7 +40,7 @@ extension Coordinator {
   /// After its start a coordinator waits a moment for the nodes' word before it issues the first change.
   func awaitsTime(now: Instant) -> Bool {
     guard !time.isKnown, let connectedAt, now.since(connectedAt) < Self.timePatience else { return false }
-    return links.contains { $0.isUp && $0.speaks >= EntryVersions.clocks }
+    return links.contains(where: \.isUp)
   }
 
   private static let timePatience = Span.milliseconds(300)

@@ -114,8 +114,6 @@ public final class Coordinator {
     /// Until then none of its requests is given up: it has served one too late. Were each request sent again after
     /// `attemptTimeout`, a node with a longer queue would work only on answers that nobody takes.
     var slowUntil = Instant.zero
-    /// The protocol version of the connection (``EntryVersions``).
-    var speaks: UInt16 = 0
     var teller = ClockTeller()
     /// Until then eventual reads prefer other nodes: it has left a request unanswered.
     var avoidedUntil = Instant.zero
@@ -159,11 +157,9 @@ public final class Coordinator {
     send(token, now: now)
   }
 
-  /// - Parameter version: of the protocol that both ends speak.
-  public func linkUp(_ node: NodeID, speaks version: UInt16 = EntryVersions.first, now: Instant) {
+  public func linkUp(_ node: NodeID, now: Instant) {
     guard let position = links.firstIndex(where: { $0.node == node }) else { return }
     links[position].isUp = true
-    links[position].speaks = version
     links[position].heardAt = now
     links[position].avoidedUntil = .zero
     detours.forget { $0 == node }
@@ -310,7 +306,7 @@ public final class Coordinator {
   private func noteSilence(of node: NodeID, now: Instant) {
     guard let position = link(to: node) else { return }
     links[position].avoidedUntil = now + Self.avoidedSpan
-    doubt(links[position])
+    detours.doubt(node)
   }
 
   /// Whether a leader has answered that is not the node which has the call's request.

@@ -93,10 +93,8 @@ final class PendingCall {
     if case .step(let step) = call { step.request.has(trait) } else { false }
   }
 
-  /// - Parameters:
-  ///   - version: of the catalog that is already here.
-  ///   - speaks: which version of the protocol the node speaks that is asked.
-  func operation(knowing version: UInt64, for speaks: UInt16) -> Operation {
+  /// - Parameter version: of the catalog that is already here.
+  func operation(knowing version: UInt64) -> Operation {
     switch stage {
     case .scan(let rest, _): return .range(rest)
     case .awaitActive, .awaitFollowed, .awaitGone, .awaitCatalog: return .catalogRead(version: version)
@@ -110,9 +108,8 @@ final class PendingCall {
     case .sizes(let tables, _): return .sizes(tables)
     case .createTable(let definition, let createdAtMs, let uniqueID):
       let command = CatalogCommand.createTable(definition, createdAtMs: createdAtMs, uniqueID: uniqueID)
-      return .catalogCommand(command.readable(by: speaks).encode())
-    case .alterTable(let alteration):
-      return .catalogCommand(CatalogCommand.alterTable(alteration).readable(by: speaks).encode())
+      return .catalogCommand(command.encode())
+    case .alterTable(let alteration): return .catalogCommand(CatalogCommand.alterTable(alteration).encode())
     case .deleteTable(let name): return .catalogCommand(CatalogCommand.deleteTable(name: name).encode())
     case .putRecords(let change): return .catalogCommand(CatalogCommand.putRecords(change).encode())
     case .changeBackups(let change): return .catalogCommand(CatalogCommand.changeBackups(change).encode())

@@ -6,9 +6,6 @@ public import Messages
 /// The coordinator sends the requests of a round at once, finds their leaders and repeats lost requests. When each has an
 /// answer or has failed, it asks for the next round. After the call's deadline every request fails at once.
 public protocol Procedure: Sendable {
-  /// The ``Catalog/release`` from which on every node understands its requests.
-  var release: UInt8 { get }
-
   /// - Parameter results: of the last round, in the order of its requests; empty at the start.
   mutating func next(after results: [StepResult], _ context: inout ProcedureContext) -> ProcedureRound
 }
@@ -50,10 +47,10 @@ public struct ProcedureContext {
   /// Names the coordinator for one life.
   var origin: UInt64 { coordinator.numbers.origin }
 
-  /// The shard's leader; nil unless it has answered and speaks this version of the protocol.
-  func leader(of shard: ShardID, speaking version: UInt16) -> NodeInTerm? {
+  /// The shard's leader; nil unless it has answered.
+  func leader(of shard: ShardID) -> NodeInTerm? {
     guard let leader = coordinator.leaders[shard], leader.isCertain else { return nil }
-    return coordinator.version(of: leader.node) >= version ? NodeInTerm(node: leader.node, term: leader.term) : nil
+    return NodeInTerm(node: leader.node, term: leader.term)
   }
 
   /// A number that this origin never returns again.

@@ -37,7 +37,7 @@ extension Coordinator {
     if case .scan(let rest, _) = call.stage {
       operation = .range(clip(rest, to: shard))
     } else {
-      operation = call.operation(knowing: catalog.version, for: version(of: node))
+      operation = call.operation(knowing: catalog.version)
     }
     let request = enqueue(operation, shard: shard, stamp: call.changesState ? call.stamp : nil, to: node)
     requests[request] = token

@@ -8,11 +8,11 @@ public import Bytes
 public enum OperationFrame: Sendable {
   case requests([Request])
   case responses([Response])
-  /// Asks for the timings of these requests, which follow (``EntryVersions/timings``).
+  /// Asks for the timings of these requests, which follow.
   case timed([UInt64])
   /// Comes before the responses to these requests.
   case timings([RequestTiming])
-  /// The node is merging sorted files while it answers these timed requests. Earlier releases pass over this frame.
+  /// The node is merging sorted files while it answers these timed requests.
   case merging([UInt64])
 
   private static let requestsKind: UInt8 = 1

@@ -12,10 +12,6 @@ import Replicas
 /// ``jobFinished(_:error:now:)``.
 public final class Node {
   public let configuration: NodeConfiguration
-  /// A connected process that could not read members with splits. The node's host sets it.
-  public var earlierProcess: String?
-  /// The same for the options of tables.
-  public var processWithoutOptions: String?
   let journal: Journal
   let maker: ReplicaMaker
   /// The clock that the times of all events come from. It is read again after reads under a lease.

@@ -12,7 +12,6 @@ import Store
 struct ReplicaMaker {
   let configuration: NodeConfiguration
   let disk: any Disk
-  let heard: HeardVersions
   let clock: ClusterClock
   /// One copy for all replicas.
   private let initialMap: ShardMap
@@ -21,7 +20,6 @@ struct ReplicaMaker {
     self.configuration = configuration
     self.disk = disk
     initialMap = configuration.initialMap
-    heard = HeardVersions(own: configuration.node)
     clock = ClusterClock(own: configuration.node, hasOtherRegions: !configuration.regions.isEmpty)
   }
 
@@ -77,7 +75,7 @@ struct ReplicaMaker {
       configuration: configuration.raft, id: id, recovered: recovered, random: SeededRandom(seed: random.next()),
       now: now)
     return try Replica(
-      group: group, raft: raft, store: store, initialMap: initialMap, heard: heard, clock: clock,
+      group: group, raft: raft, store: store, initialMap: initialMap, clock: clock,
       residencyHash: configuration.residencyHash, entryBytesMax: configuration.journal.entryBytesMax,
       fixesScanOrder: configuration.fixesScanOrder)
   }

@@ -9,7 +9,7 @@ import Messages
 /// ```
 /// answer: 0 made by applying the command, else 1 + 2 where the old item follows + 4 where the new one is returned.
 /// A payload that begins with another byte is a command alone: nobody sends it again. After a put that does not return the
-/// new item, more such puts may follow, each in its envelope (``EntryVersions/sharedEntries``).
+/// new item, more such puts may follow, each in its envelope.
 struct EntryEnvelope {
   private static let mark: UInt8 = 16
   private enum Flag { static let isWrite: UInt8 = 1, hasOld: UInt8 = 2, returnsNew: UInt8 = 4 }

@@ -28,17 +28,12 @@ extension Replica {
     return raft.last.index
   }
 
-  /// Puts a command of this leader's own in the log; nobody waits for it. False if it cannot, also because a member of
-  /// the group runs a release that could not read it.
+  /// Puts a command of this leader's own in the log; nobody waits for it. False if it cannot.
   public func propose(_ command: ShardCommand) -> Bool {
-    guard isServing, !isSwitching, raft.cachedBytes < Self.backlogBytesMax / 2, isRead(command.version) else {
-      return false
-    }
+    guard isServing, !isSwitching, raft.cachedBytes < Self.backlogBytesMax / 2 else { return false }
     if command.changesItems, shard?.isClosed == true { return false }
     return append(command.encode()) != nil
   }
-
-  func isRead(_ version: UInt16) -> Bool { raft.membership.allSatisfy { heard.reads(version, $0.node) } }
 
   /// Puts an entry in the log. Nil if this replica does not lead, if the entry is too large, or if a split has frozen
   /// the shard. The journal would stop its node at an entry that is too large.
@@ -55,9 +50,8 @@ extension Replica {
     if let sharedEntry, raft.extend(sharedEntry, by: payload, bytesMax: min(Self.sharedBytesMax, changeBytesMax)) {
       return sharedEntry
     }
-    let position = append(payload)
-    sharedEntry = isRead(EntryVersions.sharedEntries) ? position : nil
-    return position
+    sharedEntry = append(payload)
+    return sharedEntry
   }
 
   /// The bound for a client's change. The rest is room for the keys and versions with which indexes and regions get the item.

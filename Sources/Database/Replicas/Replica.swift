@@ -62,7 +62,6 @@ public final class Replica {
   private var wasLeader = false
   private let initialMap: ShardMap
   private let fixesScanOrder: Bool
-  let heard: HeardVersions
   let clock: ClusterClock
   /// The largest entry that the journal takes.
   let entryBytesMax: Int
@@ -99,7 +98,7 @@ public final class Replica {
 
   /// Opens the state machine over `store`. `initialMap` is what the first leader of a new cluster enters.
   public init(
-    group: GroupID, raft: RaftGroup, store: ShardStore, initialMap: ShardMap, heard: HeardVersions,
+    group: GroupID, raft: RaftGroup, store: ShardStore, initialMap: ShardMap,
     clock: ClusterClock, residencyHash: ResidencyHash? = nil, entryBytesMax: Int = 1 << 20, fixesScanOrder: Bool = false
   ) throws {
     self.group = group
@@ -107,7 +106,6 @@ public final class Replica {
     self.store = store
     self.initialMap = initialMap
     self.fixesScanOrder = fixesScanOrder
-    self.heard = heard
     self.clock = clock
     self.entryBytesMax = entryBytesMax
     self.residencyHash = residencyHash
@@ -444,7 +442,7 @@ public final class Replica {
     return .written(write)
   }
 
-  /// The first leader of a new group enters what the group is for.
+  /// The first leader of a new group enters what the group is for. No request comes before these entries.
   private func startServing() {
     #if GANTRY_PLANTS
       if Plants.planted == .forgottenOperationAfterLeaderChange { remembered = RememberedOperations() }
@@ -453,6 +451,9 @@ public final class Replica {
     if let catalog, catalog.catalog.shardMap == nil {
       if fixesScanOrder { _ = raft.propose(CatalogCommand.fixScanOrder.encode()) }
       _ = raft.propose(CatalogCommand.initialise(initialMap).encode())
+    }
+    if let catalog, catalog.catalog.release < Catalog.newestRelease {
+      _ = raft.propose(CatalogCommand.useRelease(Catalog.newestRelease).encode())
     }
     if let shard, shard.range == nil, !shard.isClosed, let range = initialMap.range(of: group.shard) {
       _ = raft.propose(ShardCommand.own(range).encode())

@@ -133,34 +133,19 @@ extension Replica {
   }
 
   private func submit(_ command: [UInt8], _ request: Request, to: ReplyTo, now: Instant) -> Answer? {
-    guard let catalog else { return Self.wrongGroup }
-    guard let received = try? CatalogCommand(command) else {
+    guard catalog != nil else { return Self.wrongGroup }
+    guard let decoded = try? CatalogCommand(command) else {
       return .refused(.failed("The catalog command cannot be read."))
-    }
-    let readable = received.hasDetails && !readsDetails(catalog.catalog) ? received.withoutNotes : received
-    guard let decoded = readable else {
-      return .refused(
-        .failed(
-          "Encryption keys, limits on demand and warm throughput can be set once every node was seen to run this "
-            + "release. Start or upgrade the other nodes, or replace them."))
-    }
-    if decoded.neededRelease > catalog.catalog.release {
-      return .refused(.failed("A node of the region may run a release that cannot read the catalog command."))
     }
     var stamp = request.stamp
     if case .handled(let answer) = admit(request, &stamp, to: to, now: now) { return answer }
-    let command = dated(decoded, now: now)?.encode() ?? (decoded == received ? command : decoded.encode())
+    let command = dated(decoded, now: now)?.encode() ?? command
     let payload = stamp.map { stamp in
       EntryEnvelope.encode(stamp, nil, sizeHint: command.count) { $0.raw(command) }
     }
     guard let index = propose(payload ?? command, to: to, answer: nil) else { return notLeader }
     if let stamp { remembered.propose(stamp, at: index, nil) }
     return nil
-  }
-
-  /// Where a table has details already, every node reads them: they were let in on that condition.
-  private func readsDetails(_ catalog: Catalog) -> Bool {
-    isRead(EntryVersions.tableDetails) || catalog.tables.contains { !$0.definition.details.isEmpty }
   }
 
   func read(_ work: Read.Work, to: ReplyTo, consistent: Bool, now: Instant) -> Answer? {

@@ -113,12 +113,6 @@ public enum ShardCommand: Sendable {
     return nil
   }
 
-  /// The protocol version that a node needs to read the command.
-  public var version: UInt16 {
-    if case .entry(let entry) = self { return entry.version }
-    return EntryVersions.first
-  }
-
   /// Whether it can change items or rows of indexes.
   public var changesItems: Bool {
     if case .entry(let entry) = self { return type(of: entry).changesItems }

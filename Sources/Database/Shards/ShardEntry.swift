@@ -10,13 +10,6 @@ public protocol ShardEntry: Sendable {
   /// The first byte of the command. It is stored: never reuse a number.
   static var kind: UInt8 { get }
 
-  /// Which version of the protocol between processes a node has to speak to read it. ``EntryVersions/first`` unless the type
-  /// says otherwise.
-  static var version: UInt16 { get }
-
-  /// The same for this value. It differs if a later release added a field.
-  var version: UInt16 { get }
-
   /// Whether it can change items or rows of indexes. If not, the shard's count of rows stays valid.
   static var changesItems: Bool { get }
 
@@ -52,8 +45,6 @@ public struct EntryMoment: Sendable {
 }
 
 extension ShardEntry {
-  public static var version: UInt16 { EntryVersions.first }
-  public var version: UInt16 { Self.version }
   public static var isForeseen: Bool { false }
   public static var usesReserve: Bool { false }
   public var sizeHint: Int { 64 }

@@ -11,7 +11,6 @@ struct FrozenGeneration {
   let appendedEnd: AppendedEnd
   /// The lowest format that the database may have with these rows.
   var format: UInt8 = StoreFormat.first
-  var mayBeSortedFile: Bool = false
 }
 
 /// How many open views read each generation, to account for memory that outlives its flush.

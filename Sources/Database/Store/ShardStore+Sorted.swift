@@ -4,7 +4,7 @@ extension ShardStore {
 
   /// Whether ``merge(all:)`` has work.
   public func needsMerge(all: Bool) -> Bool {
-    sortedState.isMergeDue || mayRewrite && sortedState.isSparse || all && !sortedState.files.isEmpty
+    sortedState.isMergeDue || sortedState.isSparse || all && !sortedState.files.isEmpty
   }
 
   /// Whether a checkpoint would make more durable, or finish a step of a merge.

@@ -88,7 +88,7 @@ extension ShardStore {
     takeAppended()
     let generation = FrozenGeneration(
       number: currentGeneration, tree: current, applied: applied, metadata: metadata, appended: unfinished,
-      appendedEnd: appendedEnd(), format: format, mayBeSortedFile: mayWriteSortedFiles)
+      appendedEnd: appendedEnd(), format: format)
     frozen = generation
     isFlushForced = false
     current = OverlayTree()
@@ -111,13 +111,12 @@ extension ShardStore {
     // The transaction of the gets would miss what the job writes, and hold its checkpoint back.
     openReader.reader.end()
     runningJobs.insert(kind)
-    let (writer, mayRewrite, keepsCache) = (openWriter, mayRewrite, keepsIdleCaches)
+    let (writer, keepsCache) = (openWriter, keepsIdleCaches)
     return StoreJob(kind) { [isEmptied] (job: StoreJob) throws(StoreError) in
       defer {
         (job.sorted, job.newReader) = (writer.sortedState, writer.rewriting.newReader.take())
         if !keepsCache { writer.database.connection.releaseCache() }
       }
-      writer.rewriting.isAllowed = mayRewrite
       writer.rewriting.isEmptied = isEmptied
       try writer.refusingAfterFailedSync { () throws(StoreError) in try work(job) }
     }

@@ -24,10 +24,6 @@ public final class ShardStore {
   public let configuration: StoreConfiguration
   /// Rows that scans on the store's loop went through, views excepted: a measure of the time that they kept it.
   public private(set) var rowsScanned: UInt64 = 0
-  /// Whether a flush may write the first sorted file. Earlier releases refuse the store from then on.
-  public var mayWriteSortedFiles: Bool = false
-  /// Whether a merge may write the database anew. Earlier releases refuse the store from then on.
-  public var mayRewrite = false
   /// Whether its rows go for good. It will not use free pages again, so it returns even a few of them.
   public var isEmptied = false
   /// The limit of the page cache that answers gets.

@@ -74,11 +74,7 @@ struct ReplicaRecovery {
     }
     refill.source.progress("refilling \(source.name) in \(region) from \(source.region)")
     if let copy = survey.copy(of: source.name, in: region, at: time) {
-      do throws(CallError) { try await restoreSettings(of: copy, beforeRefill: true) } catch {
-        guard error.code == "TableNotFoundException" else { throw error }
-        refill.source.progress(
-          "warning: \(region) runs an earlier release, so the policies return only after the items")
-      }
+      try await restoreSettings(of: copy, beforeRefill: true)
     }
     try await refill.remove(region)
     try await refill.add(survey.client(region))

@@ -70,7 +70,7 @@ public struct Handshake: Hashable, Sendable {
   func conflict(with other: Handshake) -> (status: Int, reason: String)? {
     if commonProtocolVersion(with: other) == nil {
       let versions = "protocol version \(other.protocolVersions) is not \(protocolVersions)"
-      return (HandshakeStatus.protocolVersion, "\(versions): run releases of gantry that are at most one apart")
+      return (HandshakeStatus.protocolVersion, versions)
     }
     if !cluster.isEmpty, !other.cluster.isEmpty, cluster != other.cluster {
       return (HandshakeStatus.cluster, "cluster \(other.cluster) is not \(cluster)")
@@ -116,8 +116,7 @@ extension Handshake {
     ] + (former.isEmpty ? [] : [HeaderField(Field.formerIncarnations, former)])
   }
 
-  /// Nil where a field is missing or malformed. A release that speaks one version alone names no oldest one, and earlier
-  /// releases name no former incarnations.
+  /// Nil where a field is missing or malformed. The oldest version and the former incarnations may be left out.
   init?(_ headers: HeaderBlock) {
     guard let version = headers[Field.version].flatMap({ UInt16($0) }),
       let cluster = headers[Field.cluster], cluster.isEmpty || Self.isName(cluster),

@@ -7,7 +7,7 @@ public enum HandshakeStatus {
   public static let unknownPath = 404
   /// The dialer's incarnation is not one that the owner may believe: an old directory, or a second process.
   public static let incarnation = 409
-  /// The dialer's data is from another founding of the region. Earlier releases just dial again.
+  /// The dialer's data is from another founding of the region.
   public static let founding: Int = 412
   /// The dialer belongs to another cluster.
   public static let cluster = 421

@@ -1,3 +1,5 @@
+internal import Telemetry
+
 /// Why a link went down, or why an attempt to make one failed.
 public enum LinkFailure: Error, Hashable, Sendable {
   /// The address answered that nobody listens there. On loopback this proves that the process is dead.
@@ -40,6 +42,8 @@ extension LinkFailure: CustomStringConvertible {
     case .refusedAddress: "nobody listens at the address"
     case .timedOut: "no answer in time"
     case .unreachable(let reason): "unreachable: \(reason)"
+    case .refused(HandshakeStatus.protocolVersion, let reason):
+      "the releases are too far apart (\(reason)); \(Release.upgradeAdvice)"
     case .refused(let status, let reason): "refused with \(status): \(reason)"
     case .unexpectedPeer(let name): "another process answered: \(name)"
     case .notAdmitted(let reason): "turned away: \(reason)"

@@ -50,7 +50,8 @@ extension LinkHandler {
     case .ignore: leave()
     case .giveUp(let failure): finish(failure)
     case .refuse(let status, let reason):
-      log(.warning, "transport refused a peer", ["peer": "\(peer.process)", "reason": "\(reason)"])
+      let failure = LinkFailure.refused(status: status, reason: reason)
+      log(.warning, "transport refused a peer", ["peer": "\(peer.process)", "reason": "\(failure)"])
       exchange.refuse(status: status, reason: reason)
       leave()
     }

@@ -5,11 +5,10 @@ public enum TransportLimits {
   /// Raised by every change of what processes say to each other, also of what is in a frame. Peers use the newest version
   /// that both speak, and refuse each other where there is none.
   ///
-  /// docs/operating/upgrades.md says what each version added.
+  /// docs/internals/releases.md says how to add a version.
   public static let protocolVersion: UInt16 = 18
-  /// The oldest that this release still speaks. A release that raises the version keeps the one before it, so that the
-  /// processes of a cluster can be upgraded one by one. Nothing that is still in use speaks version 1.
-  public static let oldestProtocolVersion: UInt16 = 2
+  /// That of the release before, so that the processes of a cluster can be upgraded one by one.
+  public static let oldestProtocolVersion: UInt16 = 18
 
   /// Payload of one frame.
   public static func frameBytesMax(_ transportClass: TransportClass) -> Int {

@@ -75,15 +75,6 @@ extension Catalog {
 
   var hasBackupState: Bool { !backups.isEmpty || !droppedTables.isEmpty || hasTable { $0.archive != nil } }
 
-  /// As a process of a release without backups can read it.
-  public var withoutBackups: Catalog {
-    var copy: Catalog = self
-    copy.backups = []
-    copy.droppedTables = []
-    for place: Int in copy.tables.indices { copy.tables[place].archive = nil }
-    return copy
-  }
-
   /// ```
   /// the archive of each table (optional) | backups (array) | dropped tables (array of blobs)
   /// ```

@@ -49,13 +49,6 @@ extension Table {
 }
 
 extension Catalog {
-  /// For processes that cannot read the mark. They must not serve such a table either.
-  public var withoutFilledTables: Catalog {
-    var copy: Catalog = self
-    copy.tables.removeAll { $0.fill != nil }
-    return copy
-  }
-
   mutating func abandon(at position: Int) -> CatalogOutcome {
     guard tables[position].fill != nil else { return .tableChanged }
     tables[position].status = .deleting

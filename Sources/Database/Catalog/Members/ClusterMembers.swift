@@ -112,7 +112,7 @@ public struct ClusterMembers: Equatable, Sendable {
   /// The highest id that a child ever had: none is used again.
   public var childMax = ShardID(0)
 
-  /// Whether only processes that speak ``EntryVersions/splits`` can read these members. Otherwise one replica moves at a time.
+  /// False in members that were stored before shards could split. Under them, one replica moves at a time.
   public var isExtended = false
 
   /// The oldest move.

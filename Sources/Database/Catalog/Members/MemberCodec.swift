@@ -83,19 +83,6 @@ extension ClusterMembers.Move {
   }
 }
 
-extension Catalog {
-  /// As a coordinator or a region of a release without splits can read it. They need only the addresses and the places. Once
-  /// a shard has closed, nothing would be right for them, and the catalog stays as it is.
-  public var withPlainMembers: Catalog {
-    guard members?.isExtended == true, shardMap?.splits.isEmpty == true else { return self }
-    var copy = self
-    copy.members?.isExtended = false
-    copy.members?.plan = nil
-    copy.members?.moves = []
-    return copy
-  }
-}
-
 extension Member {
   private var flags: UInt8 { (isLeaving ? 1 : 0) | (zone.isEmpty ? 0 : 2) | (isDead ? 4 : 0) }
 

@@ -16,15 +16,3 @@ extension ClusterMembers {
     }
   }
 }
-
-extension Catalog {
-  /// As a process of a release without zones can read it.
-  public var withoutZones: Catalog {
-    guard var plain: ClusterMembers = members else { return self }
-    for position: Int in plain.members.indices { plain.members[position].zone = "" }
-    if plain.plan?.kind == .spread { plain.plan?.kind = .add }
-    var copy: Catalog = self
-    copy.members = plain
-    return copy
-  }
-}

@@ -68,16 +68,3 @@ extension ClusterMembers {
     return MovePlanner(self).spareNode(for: from, holders).map { Move(shard: move.shard, from: from, to: $0) }
   }
 }
-
-extension Catalog {
-  /// As a process of a release without repairs can read it. Nil if it can read this one.
-  public var withoutRepairs: Catalog? {
-    guard var plain = members else { return nil }
-    for position in plain.members.indices { plain.members[position].isDead = false }
-    if plain.plan?.kind == .repair { plain.plan = nil }
-    guard plain != members else { return nil }
-    var copy = self
-    copy.members = plain
-    return copy
-  }
-}

@@ -5,7 +5,6 @@ public import Messages
 ///
 /// After about 3 s it stops waiting, and answers with the period as it is then.
 public struct AskArchive: Procedure {
-  public let release: UInt8 = Catalog.backupsRelease
   private var question: ArchiveQuestion
   /// A node holds each question for up to 300 ms.
   private var roundsLeft: Int = 10

@@ -3,7 +3,6 @@ public import Messages
 
 /// Sends a ``StopReplication`` to every shard. It reports no failure, because its caller repeats it anyway.
 public struct AnnounceStops: Procedure {
-  public let release = Catalog.optionsRelease
   private let request: StopReplication
 
   public init(_ links: [StopReplication.Link]) { request = StopReplication(links) }

@@ -12,7 +12,6 @@ struct ReadTransaction: Procedure {
     case starting, reading, validating
   }
 
-  let release: UInt8 = Catalog.transactionsRelease
   private let keys: [RowKey]
   private var participants: [Participant] = []
   private var items: [EncodedItem?]

@@ -35,7 +35,6 @@ struct WriteTransaction: Procedure {
     case cancelling(CallOutcome)
   }
 
-  let release: UInt8 = Catalog.transactionsRelease
   private let actions: [TransactionAction]
   private let token: ClientToken?
   /// A hash that the home shard owns. Only attempts with the same token share it.
@@ -192,7 +191,7 @@ struct WriteTransaction: Procedure {
     tokenQuestion = askToken(context)
     let hashes: [UInt64] = participants.map { actions[$0.positions[0]].write.key.hash }
     let begin: BeginTransaction = BeginTransaction(id: id, token: token, participants: hashes, patienceMs: patienceMs)
-    guard isFirstAttempt, let leader = context.leader(of: home, speaking: EntryVersions.overlappedBegin) else {
+    guard isFirstAttempt, let leader = context.leader(of: home) else {
       return askHome(.beginning, begin)
     }
     return ask(.overlapping(leader), [ProcedureStep(begin, to: home)] + prepares)

@@ -6,7 +6,7 @@ public import Bytes
 /// request | nothing, or: node (u32) | region (optional string) | may take a detour (bool)
 /// ```
 public struct RelayedRequest: Sendable {
-  /// Nil: the leader of the request's shard. A node before ``EntryVersions/detours`` refuses a request that names a node.
+  /// Nil: the leader of the request's shard.
   public var node: NodeID?
   /// The region of that node; nil for the relay's own.
   public var region: String?

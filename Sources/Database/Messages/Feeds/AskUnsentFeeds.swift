@@ -13,7 +13,7 @@ public struct OutgoingFeed: Hashable, Sendable {
 }
 
 /// Asks any replica of a closed shard which feeds have not arrived completely. That list only shrinks, so an old answer is
-/// safe. The request has no fields, and only the child of a split sends it (``EntryVersions/splits``).
+/// safe. The request has no fields, and only the child of a split sends it.
 ///
 /// ```
 /// answer (array): table (u32) | region? (string)

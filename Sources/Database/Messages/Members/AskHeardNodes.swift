@@ -1,6 +1,6 @@
 public import Bytes
 
-/// Asks a node which other nodes have answered it lately. Needs ``EntryVersions/repairs``.
+/// Asks a node which other nodes have answered it lately.
 ///
 /// ```
 /// within (varint, ns)

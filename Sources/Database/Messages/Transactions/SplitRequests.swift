@@ -1,6 +1,6 @@
 public import Bytes
 
-// What a transaction asks once a shard of its region splits. Every node then speaks `EntryVersions.splits`.
+// What a transaction asks once a shard of its region splits.
 
 /// Answered with `done` when the shard has a leader that takes transactions. During a drain it gets `wrongShard`, so the
 /// coordinator repeats it.

@@ -1,7 +1,7 @@
 import Bytes
 public import Items
 
-/// Makes a ``RangeRead`` of a vector index answer only with its nearest rows (``EntryVersions/tableOptions``).
+/// Makes a ``RangeRead`` of a vector index answer only with its nearest rows.
 ///
 /// ```
 /// vector (blob) | count (u8) | cost at most (u64: the bits of a double) | partition? (u64)

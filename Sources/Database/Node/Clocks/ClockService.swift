@@ -41,7 +41,7 @@ final class ClockService: NodeService {
 
   private func tell(_ wallTimeMs: WallTimeMs, now: Instant) {
     let own = node.configuration.node
-    for peer in node.nodes where peer != own && node.maker.heard.speaks(EntryVersions.clocks, peer) {
+    for peer in node.nodes where peer != own {
       guard tellers[peer, default: ClockTeller()].isDue(now) else { continue }
       let reading = ClockReading(
         teller: .node(own), wallTimeMs: wallTimeMs, takenAfter: tellers[peer]?.answeredAt ?? 0)
@@ -123,9 +123,6 @@ final class ClockService: NodeService {
 }
 
 extension Node {
-  /// See ``ClusterClock/isDisputed``.
-  package var isTimeDisputed: Bool { maker.clock.isDisputed }
-
   /// How far this node's clock is ahead of the region's time; negative: behind. 0 while that time is not known.
   public var clockOffsetMs: Int64 {
     maker.clock.errors(above: 0).first { $0.teller == .node(configuration.node) }?.aheadMs ?? 0

@@ -87,12 +87,10 @@ final class ExpirySweeper: NodeService {
     return slice.next != nil || lacksIndex && !scans
   }
 
-  /// False if the index cannot grow now, as in a region of mixed releases.
+  /// False if the index cannot grow now.
   private func fill(_ sweep: inout Sweep, _ replica: Replica) -> Bool {
     if replica.awaits(sweep.filling) { return true }
-    guard node.allNodesRead(FillExpiryIndex.version),
-      replica.propose(.entry(FillExpiryIndex(table: sweep.place.table)))
-    else { return false }
+    guard replica.propose(.entry(FillExpiryIndex(table: sweep.place.table))) else { return false }
     sweep.filling = replica.raft.last
     return true
   }

@@ -25,7 +25,7 @@ final class FitnessService: NodeService {
       && !links.keys.contains { isAvoided($0, now: now) }
   }
 
-  /// Nil if the node is silent, idle or of an earlier release.
+  /// Nil if the node is silent or idle.
   func standing(of peer: NodeID, now: Instant) -> Fitness.Standing? { links[peer]?.report(now: now)?.standing }
 
   func isAvoided(_ peer: NodeID, now: Instant) -> Bool { standing(of: peer, now: now) ?? .fit != .fit }

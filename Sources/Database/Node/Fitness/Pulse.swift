@@ -8,7 +8,7 @@ import Environment
 /// ```
 /// Numbers are varints, and times are nanoseconds.
 struct Pulse: Equatable {
-  /// It begins a consensus frame for a group that no node has, so earlier releases drop a pulse.
+  /// It begins a consensus frame for a group that no node has.
   private static let mark: [UInt8] = [1, 0xFF, 0xFF, 0xFF, 0xFF]
 
   /// Counts the pulses on this link.

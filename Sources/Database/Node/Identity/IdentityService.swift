@@ -149,7 +149,6 @@ final class IdentityService: NodeService {
     return .member(hasTerm: hasTerm, seenIncarnation: sightings[asker]?.incarnation ?? 0)
   }
 
-  /// An earlier release ignores this answer, which has the same effect.
   private static let abstention: Answer = .refused(.notLeader(leader: nil))
 
   /// The cluster may be new, and that founder may not have made its replicas yet. An objection would stop the founding.
@@ -396,7 +395,7 @@ extension Node {
   /// A directory that was restored did not go through the start that was seen last, and would break what its node promised
   /// since. `start` tells two processes of one incarnation apart. A process without data has incarnation 0.
   ///
-  /// - Parameter former: the incarnations of that directory's last starts; an earlier release tells of none.
+  /// - Parameter former: the incarnations of that directory's last starts.
   public func admit(_ peer: NodeID, incarnation: UInt64, after former: [UInt64] = [], start: UInt64) -> String? {
     identity.admit(peer, incarnation: incarnation, after: former, start: start)
   }

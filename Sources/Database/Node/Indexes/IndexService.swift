@@ -102,12 +102,11 @@ final class IndexService: NodeService, FeedReader {
     return hasProposed
   }
 
-  /// Earlier releases refuse the shard's store from then on, so this waits for the last node's upgrade.
   private func startDeleteLanes(for sender: inout IndexSender, _ replica: Replica, _ shard: ShardMachine) -> Bool {
     let depth = sender.wantedLaneDepth
     guard depth > sender.askedLaneDepth, depth >= shard.deleteLanes.starts.count else { return false }
     let command: ShardCommand = depth == 0 ? .entry(StartDeleteLanes()) : .entry(DeepenDeleteLanes(to: UInt8(depth)))
-    guard node.allNodesRead(command.version), replica.propose(command) else { return false }
+    guard replica.propose(command) else { return false }
     sender.askedLaneDepth = depth
     return true
   }

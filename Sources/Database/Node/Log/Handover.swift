@@ -14,19 +14,14 @@ struct Handover {
   private static let hopefulInterval = Span.seconds(2)
   /// After this long without an attempt, a group starts from the shortest wait again.
   private static let memory = Span.seconds(60)
-  /// Members of earlier releases tell no figures. A sync this long is bad beside any member that has synced more.
-  private static let hungSync = Span.seconds(2)
 
   private(set) var isLeaving = false
   private var tries: [(group: GroupID, at: Instant, interval: Span)] = []
 
   mutating func leave() { isLeaving = true }
 
-  mutating func tick(
-    _ replicas: [Replica], isDiskFull: Bool, syncUnderWay: Span, _ fitness: FitnessService, now: Instant
-  ) {
-    let isHung = syncUnderWay >= Self.hungSync
-    guard isLeaving || isDiskFull || fitness.impairment != nil || isHung else { return }
+  mutating func tick(_ replicas: [Replica], isDiskFull: Bool, _ fitness: FitnessService, now: Instant) {
+    guard isLeaving || isDiskFull || fitness.impairment != nil else { return }
     tries.removeAll { now.since($0.at) >= Self.memory }
     for replica in replicas where replica.raft.isLeader {
       if isLeaving || isDiskFull {
@@ -34,7 +29,7 @@ struct Handover {
         let patience = replica.raft.configuration.electionTimeoutMin
         let fit = replica.nextLeader(patience: patience) { !fitness.isAvoided($0, now: now) }
         if let fit { replica.handOver(to: fit, now: now) } else { replica.handOver(now: now) }
-      } else if let better = Self.betterLeader(of: replica, fitness, isHung: isHung, now: now) {
+      } else if let better = Self.betterLeader(of: replica, fitness, now: now) {
         // Over lossy links an attempt fails by chance, and a longer wait does not help the next one.
         guard mayTry(replica.group, now, backsOff: fitness.impairment != .lossyLinks) else { continue }
         replica.handOver(to: better, now: now)
@@ -42,26 +37,18 @@ struct Handover {
     }
   }
 
-  private static func betterLeader(of replica: Replica, _ fitness: FitnessService, isHung: Bool, now: Instant)
-    -> NodeID?
-  {
+  private static func betterLeader(of replica: Replica, _ fitness: FitnessService, now: Instant) -> NodeID? {
     // Over bad links every answer is late.
     let patience = replica.raft.configuration.electionTimeoutMax
     func best(_ standing: Fitness.Standing) -> NodeID? {
       replica.nextLeader(patience: patience) { fitness.standing(of: $0, now: now) == standing }
     }
-    func ofEarlierRelease() -> NodeID? {
-      guard isHung else { return nil }
-      let ahead = replica.raft.peers.filter { $0.match > replica.raft.synced }.map(\.id.node)
-      return replica.nextLeader(patience: patience) { ahead.contains($0) && fitness.standing(of: $0, now: now) == nil }
-    }
-    guard fitness.impairment != nil else { return ofEarlierRelease() }
     #if GANTRY_PLANTS
       if Plants.planted == .impairedLeaderStays { return nil }
       if Plants.planted == .slowLeaderAlwaysLeaves { return best(.fit) ?? best(.impaired) }
     #endif
     // A leader's own traffic can fill its links, and would fill those of the next one. So that sends no group back.
-    return best(.fit) ?? (fitness.impairment == .slowDisk ? best(.recovering) : nil) ?? ofEarlierRelease()
+    return best(.fit) ?? (fitness.impairment == .slowDisk ? best(.recovering) : nil)
   }
 
   /// Whether another member may soon lead the group. False after several handovers failed or were handed back.

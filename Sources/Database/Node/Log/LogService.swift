@@ -231,7 +231,7 @@ final class LogService: NodeService {
   // MARK: Handing over
 
   private func handOver(now: Instant) {
-    handover.tick(node.replicas, isDiskFull: isDiskFull, syncUnderWay: syncs.underWay(now: now), node.fitness, now: now)
+    handover.tick(node.replicas, isDiskFull: isDiskFull, node.fitness, now: now)
   }
 
   /// Whether the node is about to stop.

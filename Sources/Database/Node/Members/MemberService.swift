@@ -69,7 +69,6 @@ final class MemberService: NodeService {
 
   func tick(now: Instant) {
     if let catalog: Catalog = node.catalog {
-      node.maker.heard.spokenByAll = catalog.versionSpokenByAll
       // A node that was never told may be replaying old entries, whose members lack today's nodes.
       if let members = catalog.members, current != nil || leads { _ = adopt(members) }
     }
@@ -137,7 +136,7 @@ final class MemberService: NodeService {
   private func recordZones(now: Instant) {
     guard now >= zonesAt, !isChanging, configuration.members.contains(where: { !$0.zone.isEmpty }),
       let metadata: Replica = node.replica(.metadata), metadata.isServing,
-      let catalog: Catalog = metadata.catalog?.catalog, readsZones(catalog),
+      let catalog: Catalog = metadata.catalog?.catalog,
       let members: ClusterMembers = changeable(catalog)
     else { return }
     zonesAt = now + .seconds(1)
@@ -182,27 +181,16 @@ final class MemberService: NodeService {
       guard let current = changeable(catalog) else { throw MemberRefusal(unreadable: "shard map") }
       let next = try current.changed(by: asked, in: catalog.shardMap)
       guard next.version != current.version else { return node.answer(to, .done) }
-      if let obstacle = obstacle(to: asked, among: current.members, in: catalog) { throw MemberRefusal(obstacle) }
-      guard !next.isExtended || catalog.release >= Catalog.splitsRelease else {
-        if node.allNodesRead(EntryVersions.splits) { return node.answer(to, .notYet) }
-        throw MemberRefusal("this change is possible once every node was seen to run a release that has splits")
-      }
-      try check(next, after: current, in: catalog)
+      try check(next, after: current)
       propose(next, id: id, to: to, now: now)
     } catch {
       node.answer(to, error.isPassing ? .notYet : .refused(.failed(error.text)))
     }
   }
 
-  private func check(_ next: ClusterMembers, after current: ClusterMembers, in catalog: Catalog) throws(MemberRefusal) {
-    if next.splits.count > current.splits.count, let process = node.earlierProcess {
-      throw MemberRefusal("\(process) runs an earlier release, which cannot follow a split: upgrade it first")
-    }
+  private func check(_ next: ClusterMembers, after current: ClusterMembers) throws(MemberRefusal) {
     guard !configuration.hasFreshIndexes || next.members.count == 1 || next.splits.isEmpty && next.replication == 1
     else { throw MemberRefusal("'freshIndexes' needs all shards on one node, with one replica") }
-    guard !next.hasZones || readsZones(catalog) else {
-      throw MemberRefusal("zones can be used once every node is up and runs a release that has them")
-    }
     // The plan does not know which nodes run. It could keep the replicas of a dead one, and delete living ones.
     guard next.replication < current.replication, current.plan?.kind != .replicate else { return }
     for member in current.members where member.node != configuration.node {
@@ -215,7 +203,7 @@ final class MemberService: NodeService {
   /// The members from which a new plan starts.
   func changeable(_ catalog: Catalog) -> ClusterMembers? {
     var members = catalog.members ?? firstMembers(catalog)
-    if catalog.release >= Catalog.splitsRelease { members?.isExtended = true }
+    members?.isExtended = true
     return members
   }
 

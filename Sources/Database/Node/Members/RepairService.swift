@@ -60,7 +60,7 @@ final class RepairService: NodeService {
   // MARK: As leader of the metadata group
 
   private func judge(now: Instant) {
-    guard let catalog = node.catalog, catalog.release >= Catalog.repairsRelease else { return }
+    guard let catalog = node.catalog else { return }
     let before = catalog.members?.deadNodes ?? []
     let dead = before.filter { !isBack($0) } + newlyDead(besides: before, now: now)
     guard dead != before, !node.membership.isChanging, let next = node.membership.changeable(catalog)?.withDead(dead)
@@ -81,7 +81,7 @@ final class RepairService: NodeService {
     let limit = max(setting, Self.silenceMin)
     let others = node.nodes.filter { $0 != node.configuration.node && !dead.contains($0) }
     let suspects = others.filter { silence.of($0) >= limit }
-    guard !suspects.isEmpty, node.allNodesRead(EntryVersions.repairs) else { return [] }
+    guard !suspects.isEmpty else { return [] }
     let witnesses = others.filter { silence.hasHeard($0, within: Self.silenceMin) }
     // If half of the nodes fall silent together, this side may be the one that is cut off.
     guard 2 * witnesses.count >= others.count else { return [] }

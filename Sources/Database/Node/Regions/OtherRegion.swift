@@ -47,9 +47,6 @@ struct OtherRegion {
     nodes = configuration.nodes
   }
 
-  /// Whether all its nodes are known to read the entries of the newest release.
-  var readsNews: Bool { catalog.map { $0.release >= Catalog.replicasRelease } ?? false }
-
   /// The table with that unique id; nil until it is known to be there. A table that is being deleted still takes changes until
   /// its shards have dropped it: two regions that delete it wait for each other's changes.
   mutating func table(_ table: [UInt8]) -> TableElsewhere? {

@@ -25,7 +25,6 @@ extension RegionService {
       }
       others[other].recordsDueAt = now + Self.recordsPatience
       others[other].isWanted = true
-      guard min(own.release, theirs.release) >= Catalog.recordsRelease else { continue }
       if let sent { _ = ask(sent, of: .metadata, in: other, now: now) }
       if let taken {
         let request: Request = Request(id: RequestNumbers.unheard, shard: .metadata, operation: taken)

@@ -72,8 +72,7 @@ final class RegionService: NodeService, FeedReader {
       for region in state.regions {
         if region.cursor < state.end || !state.isCopied(to: region.name) { replica.keepActive() }
         guard let other = others.firstIndex(where: { $0.name == region.name }),
-          let there = others[other].table(replication.table), mayLeave(there.name, replication),
-          replication.residency == nil || others[other].readsNews
+          let there = others[other].table(replication.table), mayLeave(there.name, replication)
         else {
           hold(table, region.name, place)
           continue
@@ -142,7 +141,7 @@ final class RegionService: NodeService, FeedReader {
       let state = shard.feed(of: sender.table)?.region(sender.region)?.filling,
       led[place].filling.isDue(slice, state, patience: Self.copyPatience, now: now),
       sender.wantsCopy(of: shard, bytesMax: node.configuration.regionFeedBytesMax),
-      replica.propose(.regionCopy(slice)) || replica.propose(.regionCopy(slice.forEarlierReleases))
+      replica.propose(.regionCopy(slice))
     else { return false }
     led[place].filling.proposed(slice, state, now: now)
     return true
@@ -153,7 +152,7 @@ final class RegionService: NodeService, FeedReader {
     let surroundings = TraceKeeper.Surroundings(
       rest: node.configuration.traceInterval,
       place: { [self] region, table in
-        guard let other = others.firstIndex(where: { $0.name == region }), others[other].readsNews else { return nil }
+        guard let other = others.firstIndex(where: { $0.name == region }) else { return nil }
         return others[other].table(table)
       },
       ask: { [self] region, shard, operation in

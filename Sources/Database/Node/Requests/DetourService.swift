@@ -33,11 +33,7 @@ final class DetourService: NodeService {
 
   /// Whether one of these nodes is reached only by a detour.
   func goesAround(anyOf nodes: [NodeID]) -> Bool {
-    // A node that this process has never met gets no readings of the clock, so its silence would not show.
-    for other in nodes where other != node.configuration.node && node.maker.heard[other] == nil {
-      detours.doubt(Peer(node: other))
-    }
-    return nodes.contains { detours.relay(for: Peer(node: $0)) != nil }
+    nodes.contains { detours.relay(for: Peer(node: $0)) != nil }
   }
 
   func knows(_ peer: Peer) -> Bool { nodes(of: peer.region).contains(peer.node) }
@@ -48,7 +44,7 @@ final class DetourService: NodeService {
   }
 
   private func relays(to peer: Peer) -> [Peer] {
-    let here = node.nodes.filter { $0 != node.configuration.node && node.maker.heard.speaks(EntryVersions.detours, $0) }
+    let here = node.nodes.filter { $0 != node.configuration.node }
     let there = peer.region == nil ? [] : nodes(of: peer.region)
     return (there.map { Peer(node: $0, region: peer.region) } + here.map { Peer(node: $0) }).filter { $0 != peer }
   }

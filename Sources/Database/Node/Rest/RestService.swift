@@ -48,7 +48,7 @@ final class RestService {
     beatDue = now + node.configuration.raft.heartbeatInterval
     for pair in leading where pair.record.hasChanged { pair.replicas.removeAll { !$0.rests(on: pair.record) } }
     leading.removeAll { $0.replicas.isEmpty }
-    if node.allNodesRead(EntryVersions.rest) { restLeaders(after: delay, now: now) }
+    restLeaders(after: delay, now: now)
     sendBeats(now: now)
   }
 

@@ -46,9 +46,6 @@ final class CompactionService: NodeService {
 
   func tick(now: Instant) {
     guard let phase = progress?.phase, phase == .stores || phase == .journal else { return }
-    guard node.allNodesRead(EntryVersions.rewrites) else {
-      return end(.failed, "a node of its region runs an earlier release, or has not been heard yet")
-    }
     let obstacle = phase == .stores ? compactStores(now: now) : purgeJournal()
     if progress?.phase == phase { progress?.reason = obstacle }
     if now.since(progressedAt) >= Self.patience { end(.failed, obstacle ?? "its files stayed in use for too long") }

@@ -42,14 +42,10 @@ final class StorageService: NodeService {
 
   func tick(now: Instant) {
     node.losses.dropPinnedLogs()
-    let formats = (isUpgraded, node.allNodesRead(EntryVersions.rewrites))
     let pins = boundLog()
     keeper.compacting = node.compaction.current
     keeper.compacting?.replica.keepActive()
-    for replica in node.active {
-      (replica.store.mayWriteSortedFiles, replica.store.mayRewrite) = formats
-      replica.store.isEmptied = replica.shard?.stage == .emptied
-    }
+    for replica in node.active { replica.store.isEmptied = replica.shard?.stage == .emptied }
     guard let (task, work) = keeper.next(node.active, pins: pins, now: now) else { return }
     node.run(on: .storage, storeOf: task.group, work) { [unowned self] error, now in ended(task, error, now: now) }
   }
@@ -70,9 +66,6 @@ final class StorageService: NodeService {
 
   /// After so long without a write, nobody is expected to wait for the disk.
   private static let busySpan: Span = .milliseconds(100)
-
-  /// Until every node runs a release that has sorted files, each can go back to the release before.
-  private var isUpgraded: Bool { node.allNodesRead(EntryVersions.sortedFiles) }
 
   private func ended(_ task: StorageKeeper.Task, _ error: (any Error)?, now: Instant) {
     guard let store = node.replica(task.group)?.store ?? node.losses.store(of: task.group) else {

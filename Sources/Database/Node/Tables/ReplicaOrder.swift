@@ -18,10 +18,10 @@ struct ReplicaOrder {
   var state: State = .open
 
   /// The region has answered with its table.
-  mutating func see(_ table: Table, task: UInt64, isEarlierRelease: Bool) {
+  mutating func see(_ table: Table, task: UInt64) {
     guard state == .open, task > lastTaskBefore else { return }
     // A new table waits for this region, unless an earlier leader here has reported already.
-    let isOld: Bool = !isEarlierRelease && !table.awaitsItems && table.createdAtMs < atMs
+    let isOld: Bool = !table.awaitsItems && table.createdAtMs < atMs
     state = isOld ? .foundEarlierReplica : .made
   }
 }

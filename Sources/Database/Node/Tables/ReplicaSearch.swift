@@ -10,9 +10,8 @@ struct ReplicaSearch {
     case hasFailed
     case nothing
 
-    /// - Parameter isEarlierRelease: such a region makes the table of every unfinished replica.
-    init(_ entry: TableReplica?, isEarlierRelease: Bool) {
-      if entry?.isMadeFromHere == true || isEarlierRelease && entry?.status == .creating {
+    init(_ entry: TableReplica?) {
+      if entry?.isMadeFromHere == true {
         self = .isMaking
       } else {
         self = entry?.status == .failed ? .hasFailed : .nothing

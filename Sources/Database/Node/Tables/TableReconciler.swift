@@ -112,15 +112,11 @@ struct TableReconciler {
 
   /// What to ask now, and which tables every shard has dealt with.
   ///
-  /// - Parameters:
-  ///   - wallTimeMs: the region's time, by which what takes too long is given up; nil if it is not known: nothing is.
-  ///   - readable: the newest ``Catalog/release`` that every node of the region understands.
+  /// - Parameter wallTimeMs: the region's time, by which what takes too long is given up; nil if it is not known: nothing is.
   mutating func next(
-    _ catalog: Catalog, now: Instant, wallTimeMs: UInt64? = nil, readable: () -> UInt8 = { 0 }
+    _ catalog: Catalog, now: Instant, wallTimeMs: UInt64? = nil
   ) -> (tasks: [Task], commands: [CatalogCommand]) {
     adopt(catalog)
-    let release: UInt8 = catalog.release < Catalog.newestRelease ? readable() : catalog.release
-    let upgrade: [CatalogCommand] = release > catalog.release ? [.useRelease(release)] : []
     var tasks: [Task] = []
     for position in progress.indices where !progress[position].isDone && progress[position].retryAt <= now {
       let isEarly: Bool = isHeldBack(progress[position])
@@ -134,7 +130,7 @@ struct TableReconciler {
         table: progress[position].table,
         attempt: progress[position].attempts, hasMetSilence: progress[position].hasMetSilence,
         filled: isEarly ? nil : progress[position].handover?.waiting,
-        mayMakeTable: catalog.release < Catalog.handoverRelease || order(for: progress[position])?.state == .open)
+        mayMakeTable: order(for: progress[position])?.state == .open)
       progress[position].reportTasks = progress[position].reportTasks.filter(progress[position].tasks.contains)
       if task.filled != nil { progress[position].reportTasks.append(task.id) }
       progress[position].handover?.waiting = nil
@@ -145,7 +141,7 @@ struct TableReconciler {
       lastTask = task.id
       tasks.append(task)
     }
-    return (tasks, finished(upgrade, now: now, wallTimeMs: wallTimeMs))
+    return (tasks, finished(now: now, wallTimeMs: wallTimeMs))
   }
 
   /// Nil unless this region makes the table in the entry's region.
@@ -186,18 +182,14 @@ struct TableReconciler {
   }
 
   /// The answer of another region's metadata group.
-  ///
-  /// - Parameter isEarlierRelease: the region's catalog may be older than ``Catalog/handoverRelease``.
-  mutating func answered(
-    _ id: UInt64, from region: String, _ answer: Answer, isEarlierRelease: Bool = false, now: Instant
-  ) {
+  mutating func answered(_ id: UInt64, from region: String, _ answer: Answer, now: Instant) {
     guard case .catalogOutcome(let bytes) = answer, let outcome: CatalogOutcome = try? CatalogOutcome(bytes) else {
       return answered(id, isDone: false, now: now)
     }
     // The question may have been dropped since, because the table was changed.
     if case .table(let table) = outcome {
       for place in making.indices where making[place].uniqueID == table.uniqueID && making[place].region == region {
-        making[place].see(table, task: id, isEarlierRelease: isEarlierRelease)
+        making[place].see(table, task: id)
       }
     }
     guard let position: Int = progress.firstIndex(where: { $0.tasks.contains(id) }) else { return }
@@ -206,7 +198,7 @@ struct TableReconciler {
     case (.replica(region), .table) where order(for: progress[position])?.state == .foundEarlierReplica:
       progress[position].verdict = .failReplica(region, of: progress[position].table)
     case (.replica(region), .table(let table)) where table.status != .creating:
-      isDone = progress[position].handover?.isFinished(by: table, isEarlierRelease: isEarlierRelease) == true
+      isDone = progress[position].handover?.isFinished(by: table) == true
       answered(id, isDone: isDone, now: now)
       if progress[position].handover?.waiting == nil { progress[position].retryAt = now + Self.handoverDelay }
       return
@@ -217,7 +209,7 @@ struct TableReconciler {
     case (.replica(region), _): break
     case (.replica(let subject), .table(let table)):
       let entry: TableReplica? = table.replicas.first { $0.region == subject }
-      progress[position].report = ReplicaSearch.Report(entry, isEarlierRelease: isEarlierRelease)
+      progress[position].report = ReplicaSearch.Report(entry)
       isDone = table.status != .creating
     case (.replica, .tableNotFound):
       progress[position].report = .nothing
@@ -284,9 +276,9 @@ struct TableReconciler {
     var next: [Progress] = []
     let tables = catalog.unsettledTables
     for table in tables {
-      for work in TableWork.all(on: table, release: catalog.release) {
+      for work in TableWork.all(on: table) {
         if work == .drop, catalog.archiveHoldsDrop(of: table, hasStore: hasArchive) { continue }
-        let completion: CatalogCommand = work.completion(on: table, release: catalog.release)
+        let completion: CatalogCommand = work.completion(on: table)
         for target in work.targets(on: table, map) {
           let known = progress.first { $0.table == table.id && $0.work == work && $0.target == target }
           var entry: Progress =
@@ -337,7 +329,6 @@ struct TableReconciler {
 
   /// The commands that put this node's residency rules into the catalog. Changes wait until the rules are there.
   private func rules(in catalog: Catalog) -> [CatalogCommand] {
-    guard catalog.release > 0 else { return [] }
     let gone = catalog.residencies.map(\.table).filter { name in
       !residencies.contains { $0.table == name }
     }
@@ -355,10 +346,8 @@ struct TableReconciler {
   private var verdicts: [CatalogCommand] { progress.compactMap(\.verdict) }
 
   /// A command that was refused or lost is handed out again; applying it twice is harmless.
-  private mutating func finished(
-    _ upgrade: [CatalogCommand], now: Instant, wallTimeMs: UInt64?
-  ) -> [CatalogCommand] {
-    guard !progress.isEmpty || !dueAtOnce.isEmpty || !upgrade.isEmpty else { return [] }
+  private mutating func finished(now: Instant, wallTimeMs: UInt64?) -> [CatalogCommand] {
+    guard !progress.isEmpty || !dueAtOnce.isEmpty else { return [] }
     proposed.removeAll { $0.retryAt <= now }
     var commands: [CatalogCommand] = []
     func handOut(_ command: CatalogCommand) {
@@ -369,7 +358,7 @@ struct TableReconciler {
     let overdue = removals.filter { removal in
       wallTimeMs.map { $0 > removal.sinceMs && $0 - removal.sinceMs > replicaRemovalMs } ?? false
     }
-    for command in upgrade + dueAtOnce + verdicts + overdue.map(\.command) { handOut(command) }
+    for command in dueAtOnce + verdicts + overdue.map(\.command) { handOut(command) }
     for entry in progress {
       guard progress.allSatisfy({ $0.table != entry.table || $0.work != entry.work || $0.isDone }) else { continue }
       handOut(entry.completion)

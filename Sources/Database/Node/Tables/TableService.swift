@@ -49,13 +49,7 @@ final class TableService: NodeService {
     hasAnswers = true
     guard let region = peer.region else { return reconciler.answered(response.id, response.answer, now: now) }
     node.regions.learnMetadataLeader(response.answer, by: peer.node, of: region, now: now)
-    reconciler.answered(
-      response.id, from: region, response.answer, isEarlierRelease: isEarlierRelease(region), now: now)
-  }
-
-  /// Also true while the region's catalog is unknown.
-  private func isEarlierRelease(_ region: String) -> Bool {
-    node.regions.catalog(of: region)?.release ?? 0 < Catalog.handoverRelease
+    reconciler.answered(response.id, from: region, response.answer, now: now)
   }
 
   func take(_ request: Request, to: ReplyTo, now: Instant) -> Bool {
@@ -64,16 +58,6 @@ final class TableService: NodeService {
       metadata.isServing, let catalog: Catalog = metadata.catalog?.catalog
     else { return false }
     switch try? CatalogCommand(bytes) {
-    case let command? where command.neededRelease == Catalog.optionsRelease && node.processWithoutOptions != nil:
-      let text =
-        "The process \(node.processWithoutOptions ?? "") runs a release that lacks this feature. Upgrade it first."
-      node.answer(to, .refused(.failed(text)), term: metadata.raft.term)
-      return true
-    case .ensureReplica?:
-      // A region that has just been founded makes no replica before it uses this release: it would not wait for its items.
-      guard catalog.release < Catalog.handoverRelease,
-        catalog.shardMap == nil || readableRelease(catalog) >= Catalog.handoverRelease
-      else { return false }
     case .retireReplica(let uniqueID, _)?:
       guard let table = catalog.table(uniqueID: uniqueID), removals.keeps(table, metadata) else { return false }
     case .alterTable?:
@@ -96,9 +80,9 @@ final class TableService: NodeService {
     // Followers may apply the end of a split before a leader with a slow disk does. The parent's answer then says
     // nothing of its children, which this catalog does not list yet.
     guard !node.membership.isChanging else { return }
-    let (tasks, commands) = reconciler.next(
-      catalog, now: now, wallTimeMs: node.clocks.ageTimeMs(now: now),
-      readable: { readableRelease(catalog) })
+    // The entry with the newest release is still on its way, and steps are planned by its rules.
+    guard catalog.release == Catalog.newestRelease else { return }
+    let (tasks, commands) = reconciler.next(catalog, now: now, wallTimeMs: node.clocks.ageTimeMs(now: now))
     for task in tasks where !isDelayed(task, catalog, now: now) { ask(task, catalog, now: now) }
     if !tasks.isEmpty || !commands.isEmpty { node.wantsTurn = true }
     let alterations = overrides.carry(catalog, on: node, now: now) + removals.breakRings(in: catalog, now: now)
@@ -130,13 +114,6 @@ final class TableService: NodeService {
     catalog.table(table).flatMap { catalog.keepsStreams(of: $0) ? node.clocks.wallTimeMs : nil }
   }
 
-  private func readableRelease(_ catalog: Catalog) -> UInt8 {
-    // Without a shard map the catalog names no nodes yet.
-    guard catalog.shardMap != nil else { return 0 }
-    let release: UInt8 = Catalog.releases.first { node.membership.allRead($0.version, in: catalog) }?.release ?? 0
-    return release == Catalog.replicasRelease && node.configuration.regions.isEmpty ? 0 : release
-  }
-
   private func ask(_ task: TableReconciler.Task, _ catalog: Catalog, now: Instant) {
     guard let operation = operation(for: task, catalog) else { return }
     if case .region(let region) = task.target {
@@ -157,7 +134,7 @@ final class TableService: NodeService {
     case .configure:
       guard let table = catalog.table(task.table) else { return nil }
       var settings: TableSettings = table.settings
-      settings.replication?.copiesAll = catalog.release >= Catalog.handoverRelease
+      settings.replication?.copiesAll = true
       return .configureTable(settings.encode())
     case .replica(let region):
       guard case .region(let target) = task.target else { return .confirmReplica(task.table, region: region) }
@@ -167,24 +144,20 @@ final class TableService: NodeService {
       }
       guard task.mayMakeTable else { return informing(of: table, as: there) }
       // A new table waits for the regions that it is made with. It hears of unfinished ones later: they have nothing to send.
-      if catalog.release >= Catalog.handoverRelease {
-        there.replicas?.others.removeAll { other in
-          table.replicas.contains { $0.region == other && $0.status == .creating }
-        }
+      there.replicas?.others.removeAll { other in
+        table.replicas.contains { $0.region == other && $0.status == .creating }
       }
       return ensuring(table, as: there)
     case .confirmRemoval, .confirmMissing:
       guard case .region(let target) = task.target, let table: Table = catalog.table(task.table),
         var there: TableDefinition = table.definition(in: target)
       else { return nil }
-      // An earlier release would make the table again if it has just deleted it.
-      if task.work == .confirmMissing(region: target), isEarlierRelease(target) { return nil }
       // Without regions the command changes nothing, and only returns the table.
       there.replicas?.others = []
       return informing(of: table, as: there)
     case .share:
-      guard case .region(let target) = task.target else { return nil }
-      return sharing(catalog.table(task.table), with: target, in: catalog)
+      guard case .region(let target) = task.target, let table = catalog.table(task.table) else { return nil }
+      return table.sharing(with: target, times: catalog[timesOf: table.id]).map { .catalogCommand($0.encode()) }
     case .disassociate:
       guard let table = catalog.table(task.table), let own = table.definition.replicas?.own,
         let other = table.replicatedTo.first
@@ -205,17 +178,10 @@ final class TableService: NodeService {
       if case .shard = task.target { return .closeTable(task.table, settledIn: table.replicatedTo) }
       let isOwn = table.definition.replicas?.own == region
       return .catalogCommand(
-        (isOwn || catalog.release == 0
+        (isOwn
           ? CatalogCommand.leaveReplica(uniqueID: table.uniqueID, region: region)
           : .abandonReplica(uniqueID: table.uniqueID, region: region)).encode())
     }
-  }
-
-  /// Nil while it is unknown what the region can read.
-  private func sharing(_ table: Table?, with region: String, in catalog: Catalog) -> Operation? {
-    guard let table, let there = node.regions.catalog(of: region) else { return nil }
-    return table.sharing(with: region, times: catalog[timesOf: table.id], release: min(catalog.release, there.release))
-      .map { .catalogCommand($0.encode()) }
   }
 
   private func ensuring(_ table: Table, as there: TableDefinition) -> Operation {
@@ -226,16 +192,9 @@ final class TableService: NodeService {
       CatalogCommand.ensureReplica(there, createdAtMs: createdAtMs, uniqueID: table.uniqueID).encode())
   }
 
-  /// Tells a region of the others, and makes no table there. Nil if too little is known of that region yet.
+  /// Tells a region of the others, and makes no table there.
   private func informing(of table: Table, as there: TableDefinition) -> Operation? {
-    guard let regions: ReplicaRegions = there.replicas else { return nil }
-    if !isEarlierRelease(regions.own) {
-      return .catalogCommand(CatalogCommand.informReplica(uniqueID: table.uniqueID, regions).encode())
-    }
-    node.regions.refreshCatalog(of: regions.own)
-    // An earlier release has only the command that also makes the table.
-    let hasTable: Bool = node.regions.catalog(of: regions.own)?.table(uniqueID: table.uniqueID) != nil
-    return hasTable ? ensuring(table, as: there) : nil
+    there.replicas.map { .catalogCommand(CatalogCommand.informReplica(uniqueID: table.uniqueID, $0).encode()) }
   }
 
   /// This node's own replica knows the leader. If it has none, the shard's nodes are asked in turn. After a silence, every

@@ -30,14 +30,13 @@ enum TableWork: Equatable {
   }
 
   /// All that is open for the table.
-  static func all(on table: Table, release: UInt8) -> [TableWork] {
+  static func all(on table: Table) -> [TableWork] {
     switch table.status {
     case .creating, .updating: [.configure(version: table.settingsVersion)]
     // Tell the other regions first, while the catalog still lists them for the table.
     case .deleting:
-      if release > 0, let own: String = table.definition.replicas?.own, !table.replicatedTo.isEmpty {
-        [.leave(region: own)] + retirements(table)
-          + (release < Catalog.handoverRelease ? [] : table.replicatedTo.map { .confirmMissing(region: $0) })
+      if let own: String = table.definition.replicas?.own, !table.replicatedTo.isEmpty {
+        [.leave(region: own)] + retirements(table) + table.replicatedTo.map { .confirmMissing(region: $0) }
       } else {
         [.drop]
       }
@@ -107,7 +106,7 @@ enum TableWork: Equatable {
   }
 
   /// The command that follows when every target has agreed.
-  func completion(on table: Table, release: UInt8) -> CatalogCommand {
+  func completion(on table: Table) -> CatalogCommand {
     switch self {
     case .configure(let version): .activate(table.id, version: version)
     case .drop: .forget(table.id)
@@ -117,8 +116,7 @@ enum TableWork: Equatable {
     case .share(let version): .completeShare(version, of: table.id)
     // The region does not have the table: it never had it, or has lost it.
     case .retire(let region), .confirmMissing(let region): .abandonReplica(uniqueID: table.uniqueID, region: region)
-    case .leave(let region)
-    where release >= Catalog.handoverRelease && table.status == .active && !table.replicatedTo.isEmpty:
+    case .leave(let region) where table.status == .active && !table.replicatedTo.isEmpty:
       .announceRemoval(region, of: table.id)
     case .leave(let region), .confirmRemoval(let region): .forgetReplica(region, of: table.id)
     }

@@ -8,7 +8,6 @@ import Messages
 /// ```
 struct SetTime: ShardEntry {
   static let kind: UInt8 = 50
-  static let version = EntryVersions.clocks
   static let changesItems = false
 
   var timeMs: UInt64

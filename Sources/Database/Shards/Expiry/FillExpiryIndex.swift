@@ -4,7 +4,6 @@ public import Messages
 /// Has every replica enter a table's next items in its expiry index. From the first such entry on, writes keep the index.
 public struct FillExpiryIndex: ShardEntry {
   public static let kind: UInt8 = 170
-  public static let version = EntryVersions.expiryIndexes
   public static let changesItems = false
 
   let table: TableID

@@ -45,7 +45,6 @@ public final class DeleteLanes: ShardFeature {
 /// Later moves of depth 0 use ``DeleteLanes``. It has no fields, and only the first one counts.
 public struct StartDeleteLanes: ShardEntry, Equatable {
   public static let kind: UInt8 = 110
-  public static let version: UInt16 = EntryVersions.deleteLanes
   public static let changesItems: Bool = false
   public static let isForeseen: Bool = true
 
@@ -68,7 +67,6 @@ public struct StartDeleteLanes: ShardEntry, Equatable {
 /// ```
 public struct DeepenDeleteLanes: ShardEntry {
   public static let kind: UInt8 = 150
-  public static let version = EntryVersions.deeperDeleteLanes
   public static let changesItems = false
   public static let isForeseen = true
 

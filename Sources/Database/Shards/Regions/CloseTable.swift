@@ -11,7 +11,6 @@ import Store
 /// ```
 struct CloseTable: ShardEntry {
   static let kind: UInt8 = 27
-  static let version = EntryVersions.traces
   static let changesItems = false
 
   var table: TableID

@@ -17,7 +17,6 @@ public struct Tombstone: Equatable, Sendable {
 /// Removes tombstones that no region needs any more. A tombstone stays if it has changed since the leader listed it.
 public struct ForgottenTraces: ShardEntry, Equatable {
   public static let kind: UInt8 = 25
-  public static let version = EntryVersions.traces
   public static let changesItems = false
 
   public var table: TableID
@@ -71,7 +70,6 @@ public struct ForgottenTraces: ShardEntry, Equatable {
 /// ```
 struct RaiseClock: ShardEntry {
   static let kind: UInt8 = 24
-  static let version = EntryVersions.traces
   static let changesItems = false
 
   var table: TableID

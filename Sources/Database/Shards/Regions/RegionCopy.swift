@@ -24,11 +24,6 @@ public struct RegionCopy: ShardEntry, Equatable {
   /// been a tombstone while the items were sent. Then only it tells that the protected attributes were removed.
   public var sendsRevived = false
 
-  public var version: UInt16 { sendsRevived ? EntryVersions.revivedItems : Self.version }
-
-  /// What every member of a group can read.
-  public var forEarlierReleases: Self { Self(table: table, region: region, rowsMax: rowsMax, bytesMax: bytesMax) }
-
   public init(table: TableID, region: String, rowsMax: UInt32 = 256, bytesMax: UInt32 = 128 << 10) {
     self.table = table
     self.region = region
@@ -117,7 +112,6 @@ public struct RegionCopy: ShardEntry, Equatable {
 /// ```
 struct RefillRegion: ShardEntry {
   static let kind: UInt8 = 26
-  static let version = EntryVersions.traces
   static let changesItems = false
 
   var table: TableID

@@ -4,7 +4,6 @@ import Messages
 /// Asks every replica to sum a range of its rows as of this entry, so that the replicas can be compared.
 public struct RangeSumOrder: ShardEntry, Equatable {
   public static let kind: UInt8 = 40
-  public static let version = EntryVersions.rangeSums
   public static let changesItems = false
 
   /// The range starts after this key; at the first row if it is empty.

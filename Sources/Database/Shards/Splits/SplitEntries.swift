@@ -9,7 +9,6 @@ public import Raft
 /// ```
 public struct CloseShard: ShardEntry {
   public static let kind: UInt8 = 120
-  public static let version = EntryVersions.splits
   public static let changesItems = false
 
   public var split: ShardSplit
@@ -51,7 +50,6 @@ public struct CloseShard: ShardEntry {
 /// ```
 public struct SplitStep: ShardEntry {
   public static let kind: UInt8 = 121
-  public static let version = EntryVersions.splits
   public static let changesItems = false
   public static let usesReserve = true
 

@@ -3,9 +3,6 @@ import Messages
 import Store
 
 /// A log entry about a transaction.
-///
-/// It names no version. The catalog's release admits the first transaction only when every node reads these entries, and
-/// a leader must be able to end that transaction even if it has never heard from a member that is down.
 public protocol TransactionEntry: ShardEntry {}
 
 extension TransactionEntry {

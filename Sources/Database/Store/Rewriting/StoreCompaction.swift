@@ -13,7 +13,6 @@ public final class StoreCompaction {
   public let store: ShardStore
   private var stage = Stage.new
 
-  /// The store must have ``ShardStore/mayRewrite``.
   public init(of store: ShardStore) { self.store = store }
 
   public var isDone: Bool { if store.runningJobs.isEmpty, case .done = stage { true } else { false } }
@@ -22,7 +21,7 @@ public final class StoreCompaction {
   ///
   /// - Parameter metadata: as for ``ShardStore/flush(metadata:)``.
   public func nextJob(metadata: @autoclosure () -> [UInt8]) -> StoreJob? {
-    guard store.runningJobs.isEmpty, store.mayRewrite else { return nil }
+    guard store.runningJobs.isEmpty else { return nil }
     if case .new = stage { (store.isFlushForced, stage) = (true, .flushing) }
     if store.isFlushForced || store.frozen != nil { return store.flush(metadata: metadata()) }
     if case .done = stage { return nil }

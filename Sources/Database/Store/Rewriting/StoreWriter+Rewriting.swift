@@ -2,7 +2,6 @@ internal import Environment
 
 /// What a writer knows of the editions of its database.
 struct Rewriting {
-  var isAllowed = false
   /// As ``ShardStore/isEmptied``.
   var isEmptied = false
   var current: Rewrite?
@@ -27,7 +26,7 @@ extension StoreWriter {
 
   /// Whether the sorted files should reach the database by a rewrite.
   var prefersRewrite: Bool {
-    guard rewriting.isAllowed, !rewriting.hasFailed, sorted.limits.hasRoom(forFiles: sorted.bytes) else { return false }
+    guard !rewriting.hasFailed, sorted.limits.hasRoom(forFiles: sorted.bytes) else { return false }
     let isCheap = databaseBytes <= max(sorted.weight, sorted.limits.rewriteDatabaseFactorMax * sorted.bytes)
     return isCheap && sorted.limits.hasRoom(toCopy: rewrittenBytes) || isSparse
   }
@@ -51,7 +50,6 @@ extension StoreWriter {
 
   func rewriteStep() throws(StoreError) {
     guard let rewrite = rewriting.current else { return }
-    guard rewriting.isAllowed else { return abandonRewrite() }
     do throws(StoreError) {
       // Other stores may have counted on the same room.
       try sorted.limits.requireRoom(toCopy: min(rewrittenBytes, sorted.limits.freeDiskBytesMin) / 4)

@@ -83,7 +83,7 @@ extension StoreWriter {
       && !sorted.limits.outgrow(bytes: tree.bytes, weight: weight, databaseBytes: databaseBytes)
     // Rows in the database would be hidden by older ones in a file, or be missed by a rewrite.
     let needsAFile = !sorted.files.isEmpty || rewriting.current != nil
-    guard needsAFile || generation.mayBeSortedFile && isWorthAFile else { return nil }
+    guard needsAFile || isWorthAFile else { return nil }
     let writer: SortedFileWriter = try sorted.begin(rows: tree.count)
     do throws(StoreError) {
       try tree.forEach(writer.add)
@@ -128,7 +128,7 @@ extension StoreWriter {
 
   private func beginMove(all: Bool) throws(StoreError) {
     let isDue = all && !sorted.files.isEmpty || mustMoveIntoDatabase
-    if isDue ? prefersRewrite : rewriting.isAllowed && isSparse { return try beginRewrite() }
+    if isDue ? prefersRewrite : isSparse { return try beginRewrite() }
     guard isDue else { return }
     merge = SortedMerge(inputs: sorted.files, output: nil)
     rewriting.hasFailed = false

@@ -41,11 +41,11 @@ public struct ClusterConversion: Sendable {
     try await folder.sealAuditTrails(with: source, progress)
   }
 
-  /// An earlier supervisor would write all settings without the master key at the next change of members.
+  /// Without a supervisor, a node that was stopped for its conversion would not start again.
   private func checkSupervisor() throws(CommandError) {
     guard try ControlClient.ask(ControlRequest(.knowsEncryption), folder) != .done else { return }
     throw CommandError(
-      "the supervisor is gone or runs an earlier release; first run: \(folder.command("down")), then up again")
+      "the supervisor is gone; first run: \(folder.command("down")), then up again")
   }
 
   /// A coordinator reads its settings again when it meets a sealed object, so it needs no restart.

@@ -1,6 +1,7 @@
 internal import Glibc
 public import OS
 internal import Supervisor
+internal import Telemetry
 public import Topology
 
 /// The binary of an earlier release, for rehearsing an upgrade.
@@ -9,7 +10,7 @@ public struct EarlierRelease: Sendable {
 
   private let path: String
 
-  /// - Throws: unless the path names a program other than the running one.
+  /// - Throws: unless the path names another build of this release, or the release before.
   public init(_ path: String) throws(CommandError) {
     var status: stat = stat()
     guard stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG, access(path, X_OK) == 0 else {
@@ -18,6 +19,10 @@ public struct EarlierRelease: Sendable {
     self.path = try Files.resolved(path)
     guard self.path != (try Program.ownExecutable()) else {
       throw CommandError("\(path) is the running program; name the gantry binary of an earlier release")
+    }
+    let version = try ProgramTrial.run(self.path, "--version").split(whereSeparator: \.isWhitespace).last ?? ""
+    guard version == Release.previous || version == Release.version else {
+      throw CommandError("\(path) is version \(version); \(Release.upgradeAdvice)")
     }
   }
 

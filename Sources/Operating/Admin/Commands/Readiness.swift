@@ -130,12 +130,9 @@ package struct Readiness: Sendable {
   private func has(_ process: DescribedProcess, reached level: Level) async -> Bool {
     if process.role == .postgres { return PostgresServer(folder, process.name).isReady(process.identity) }
     guard let endpoint = process.adminEndpoint else { return false }
-    if process.role.isClient, level == .serving {
-      // What a service lacks may come only later, as the tiers do in a restore. An earlier release has no such path.
-      let status = try? await http.get("/startedz", from: endpoint, timeoutMs: 1_000).status
-      if status != 404 { return status == 200 }
-    }
-    let response = try? await http.get(level.rawValue, from: endpoint, timeoutMs: 1_000)
+    // What a service lacks may come only later, as the tiers do in a restore.
+    let path = process.role.isClient && level == .serving ? "/startedz" : level.rawValue
+    let response = try? await http.get(path, from: endpoint, timeoutMs: 1_000)
     return response?.status == 200
   }
 

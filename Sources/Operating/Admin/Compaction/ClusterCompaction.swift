@@ -80,7 +80,6 @@ public struct ClusterCompaction: Sendable {
       guard let response = responses[name] else {
         throw Self.failure("\(name) does not answer (\(node.silence ?? "start or replace it"))")
       }
-      if response.status == 404 { throw Self.failure("\(name) runs an earlier release (upgrade it)") }
       guard let view = try? JSONCoding.decode(CompactionView.self, from: response.body) else {
         let line = String(decoding: response.body.prefix(200).prefix { $0 >= UInt8(ascii: " ") }, as: UTF8.self)
         throw Self.failure("\(name) answers with status \(response.status) (\(line))")

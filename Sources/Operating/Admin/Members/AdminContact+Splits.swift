@@ -39,7 +39,7 @@ extension AdminContact {
       guard let response = try? await http.post("/locate", body: question, to: endpoint, timeoutMs: 2_000),
         let json = try? JSONValue(parsing: response.body)
       else { continue }
-      if let hash = json["hash"]?.text, let shard = view.shards?.last(where: { $0.first <= hash }) { return shard.id }
+      if let hash = json["hash"]?.text, let shard = view.shards.last(where: { $0.first <= hash }) { return shard.id }
       reason = json["reason"]?.text ?? reason
     }
     throw CommandError(reason, exitCode: 2)
@@ -80,7 +80,7 @@ private struct SplitRun {
   }
 
   private func check(_ view: MembersView) throws(CommandError) {
-    let open = view.shards?.map(\.id) ?? []
+    let open = view.shards.map(\.id)
     if let unknown = named.first(where: { !open.contains($0) && view.split(of: $0) == nil }) {
       throw CommandError("there is no shard \(unknown); gantry cluster status lists the shards", exitCode: 2)
     }
@@ -92,7 +92,8 @@ private struct SplitRun {
   /// For a total, no shard splits before a wider one has, or before a wider child is born.
   private func due(_ view: MembersView) -> [Int] {
     guard let total else { return named.filter { !begun.contains($0) } }
-    guard view.plannedShards < total, let shards = view.shards else { return [] }
+    guard view.plannedShards < total else { return [] }
+    let shards = view.shards
     let parents = view.splitsUnderWay.map(\.parent)
     let widest = shards.map { parents.contains($0.id) ? $0.width / 2 : $0.width }.max() ?? 0
     return shards.filter { !parents.contains($0.id) && $0.width >= widest / 4 * 3 }.map(\.id)
@@ -106,7 +107,7 @@ private struct SplitRun {
   }
 
   private func report(_ view: MembersView) -> MemberCommands.Report {
-    let (splits, count) = (begun.compactMap(view.split), view.shards?.count ?? 0)
+    let (splits, count) = (begun.compactMap(view.split), view.shards.count)
     let lines = splits.map { "shard \($0.parent) has split into \($0.childrenText)\n" }
     return MemberCommands.Report(
       lines.joined() + "the region has \(count) \(count == 1 ? "shard" : "shards")",
@@ -119,9 +120,9 @@ private struct SplitRun {
 
 extension MembersView {
   /// The open shards once the splits under way are done.
-  fileprivate var plannedShards: Int { (shards?.count ?? 0) + splitsUnderWay.count { $0.phase == "preparing" } }
+  fileprivate var plannedShards: Int { shards.count + splitsUnderWay.count { $0.phase == "preparing" } }
 
   fileprivate func isFree(_ shard: Int) -> Bool {
-    !allMoves.contains { $0.shard == shard } && !splitsUnderWay.contains { $0.children.contains(shard) }
+    !moves.contains { $0.shard == shard } && !splitsUnderWay.contains { $0.children.contains(shard) }
   }
 }

@@ -201,7 +201,7 @@ extension MembersView {
   /// The cluster keeps no names of former members, but a node's settings may. Numbers are never used again, so a peer whose
   /// number was given out and is no member's has left.
   func hasLeft(_ name: String, knownTo settings: NodeSettings) -> Bool {
-    guard let peer = settings.peers.first(where: { $0.name == name }), Int(peer.node) <= nodeMax ?? 0 else {
+    guard let peer = settings.peers.first(where: { $0.name == name }), Int(peer.node) <= nodeMax else {
       return false
     }
     return !members.contains { $0.name == name || $0.node == Int(peer.node) }

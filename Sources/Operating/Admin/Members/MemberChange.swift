@@ -162,12 +162,12 @@ struct MemberChange: Sendable {
       try check(cluster)
       if let view = await members() {
         // Where the cluster was taken down, the next check says so.
-        let found = try? self.obstacle(to: view.allMoves)
+        let found = try? self.obstacle(to: view.moves)
         if let found, found != obstacle { progress(found) }
         obstacle = found
         // Splits raise the version too, so only moves show progress.
         if view.moved != ended { (ended, since) = (view.moved, .now) }
-        moved = max(moved, view.plan == nil ? moved : view.moved + view.allMoves.count)
+        moved = max(moved, view.plan == nil ? moved : view.moved + view.moves.count)
         guard view.plan != nil || view.version < first else {
           return MemberProgress(moved: moved, durationMs: Int((ContinuousClock.now - start) / .milliseconds(1)))
         }

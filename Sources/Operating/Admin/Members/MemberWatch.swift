@@ -22,7 +22,6 @@ struct MemberWatch {
         "no leader of the metadata group answers. A change that has begun goes on once a majority of the nodes runs; "
           + "then run the command again")
     }
-    guard view.shards != nil else { throw CommandError("a node runs an earlier release: upgrade every node first") }
     return view
   }
 

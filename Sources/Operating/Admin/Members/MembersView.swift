@@ -8,8 +8,7 @@ struct MembersView: Sendable, Decodable {
     var leaving: Bool
     var address: String
     var zone: String?
-    /// Nil from a release without repairs.
-    var dead: Bool?
+    var dead = false
     /// Of a dead member: what becomes of its replicas, and what to do.
     var repair: String?
   }
@@ -63,40 +62,38 @@ struct MembersView: Sendable, Decodable {
   var plan: Plan?
   var move: Move?
   var movesLeft: Int
-  /// The highest number that a node ever had; 0 before the first change. Nil from an earlier release.
-  var nodeMax: Int?
-  /// Without one of these some group has no majority. Nil from an earlier release.
-  var criticalZones: [String]?
-  /// This and the following are nil from a release without splits.
-  var moves: [Move]?
+  /// The highest number that a node ever had; 0 before the first change.
+  var nodeMax = 0
+  /// Without one of these some group has no majority.
+  var criticalZones: [String] = []
+  var moves: [Move] = []
   var replication: Int?
-  var shards: [OpenShard]?
-  var splits: [Split]?
+  var shards: [OpenShard] = []
+  var splits: [Split] = []
   /// With the metadata group, closed parents and unborn children. Empty before the first change.
-  var groups: [Group]?
+  var groups: [Group] = []
   /// Replicas move because a node died or came back.
-  var repairing: Bool?
+  var repairing = false
 
-  var allMoves: [Move] { moves ?? [move].compactMap { $0 } }
-  var splitsUnderWay: [Split] { splits?.filter(\.isUnderWay) ?? [] }
+  var splitsUnderWay: [Split] { splits.filter(\.isUnderWay) }
 
-  var bornGroups: [Group]? {
+  var bornGroups: [Group] {
     let unborn = splitsUnderWay.filter { $0.phase == "preparing" }.flatMap(\.children)
-    return groups?.filter { !unborn.contains($0.id) }
+    return groups.filter { !unborn.contains($0.id) }
   }
 
   /// Whether that replica comes or goes without a command. Its group is whole without it.
   func isSpreading(_ shard: Int, on node: Int?) -> Bool {
-    plan == nil && node != nil && allMoves.contains { $0.shard == shard && [$0.from, $0.to].contains(node) }
+    plan == nil && node != nil && moves.contains { $0.shard == shard && [$0.from, $0.to].contains(node) }
   }
 
-  func split(of parent: Int) -> Split? { splits?.first { $0.parent == parent } }
+  func split(of parent: Int) -> Split? { splits.first { $0.parent == parent } }
 
-  func isDead(_ node: Int?) -> Bool { members.contains { $0.node == node && $0.dead == true } }
+  func isDead(_ node: Int?) -> Bool { members.contains { $0.node == node && $0.dead } }
 
   /// Whether the node is dead and no group counts on it any more.
   func isRebuiltElsewhere(_ node: Int?) -> Bool {
-    guard let node, isDead(node), let groups else { return false }
+    guard let node, isDead(node) else { return false }
     return !groups.contains { $0.nodes.contains(node) }
   }
 
@@ -118,20 +115,20 @@ struct MembersView: Sendable, Decodable {
   }
 
   private var deadDestinationText: String? {
-    guard let node = allMoves.compactMap(\.to).first(where: { isDead($0) }) else { return nil }
+    guard let node = moves.compactMap(\.to).first(where: { isDead($0) }) else { return nil }
     return "a replica waits for \(name(node)), which counts as dead: start or replace it"
   }
 
   var movesText: String? {
-    guard let move = allMoves.first else { return plan.map(text) }
+    guard let move = moves.first else { return plan.map(text) }
     let what = plan.map(text) ?? reason(for: move)
-    let others = allMoves.count > 1 ? " (\(allMoves.count) at once)" : ""
+    let others = moves.count > 1 ? " (\(moves.count) at once)" : ""
     let left = plan == nil ? "\(movesLeft)" : "\(movesLeft) of \(moved + movesLeft)"
     return "\(what): \(text(of: move)), \(left) left\(others)"
   }
 
   private func reason(for move: Move) -> String {
-    guard repairing == true else { return "new shards are being spread over the nodes" }
+    guard repairing else { return "new shards are being spread over the nodes" }
     return isDead(move.from) ? "replicas of a dead node are being rebuilt" : "replicas are being spread over the nodes"
   }
 
@@ -161,14 +158,14 @@ extension MembersView {
         members.map {
           .members([
             "node": .integer($0.node), "name": .text($0.name), "leaving": .bool($0.leaving), "zone": .text($0.zone),
-            "dead": .bool($0.dead ?? false),
+            "dead": .bool($0.dead),
           ])
         }),
       "change": .text(plan?.kind), "node": .text(plan.flatMap { $0.kind == "replication" ? nil : name($0.node) }),
       "moved": .integer(moved),
-      "movesLeft": .integer(movesLeft), "criticalZones": .array((criticalZones ?? []).map { .text($0) }),
-      "move": move.map(json) ?? .null, "moves": .array(allMoves.map(json)), "replication": .integer(replication),
-      "splits": .array((splits ?? []).map(\.json)),
+      "movesLeft": .integer(movesLeft), "criticalZones": .array(criticalZones.map { .text($0) }),
+      "move": move.map(json) ?? .null, "moves": .array(moves.map(json)), "replication": .integer(replication),
+      "splits": .array(splits.map(\.json)),
     ])
   }
 

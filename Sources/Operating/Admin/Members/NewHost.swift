@@ -82,8 +82,8 @@ public struct NewHost: Sendable {
       }
       return UInt32(clamping: member.node)
     }
-    guard let earlier else { return UInt32(clamping: (view.nodeMax ?? 0) + 1) }
-    guard earlier.node > view.nodeMax ?? 0 else {
+    guard let earlier else { return UInt32(clamping: view.nodeMax + 1) }
+    guard earlier.node > view.nodeMax else {
       throw CommandError(
         "\(name) has left the cluster, or another node took its number \(earlier.node); stop it, remove \(config) and "
           + "\(earlier.data), and run the command again")

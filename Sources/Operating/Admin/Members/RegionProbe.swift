@@ -39,9 +39,9 @@ package struct RegionProbe: Sendable {
       guard let number = process.node, view.version == 0 || member?.leaving == false else { return nil }
       return .init(name: process.name, number: UInt32(number), zone: member?.zone ?? process.zone)
     }
-    let numberMax = max(UInt32(clamping: view.nodeMax ?? 0), nodes.map(\.number).max() ?? 0)
+    let numberMax = max(UInt32(clamping: view.nodeMax), nodes.map(\.number).max() ?? 0)
     var shape = ClusterState.Members(region: region.name, nodes: nodes, numberMax: numberMax)
-    shape.shards = view.shards?.count
+    shape.shards = view.shards.count
     shape.replication = view.replication
     return shape
   }

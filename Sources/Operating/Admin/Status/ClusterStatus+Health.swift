@@ -106,7 +106,7 @@ extension ClusterStatus {
     else { return false }
     // Without the leader of the metadata group, the list may be older than the node.
     return region.groups.contains { $0.id == 0 && $0.leader != nil }
-      || process.described.node ?? .max <= view.nodeMax ?? 0
+      || process.described.node ?? .max <= view.nodeMax
   }
 
   private func answers(_ node: String) -> Bool { regions.contains { $0.answering.contains(node) } }

@@ -1,4 +1,6 @@
+internal import Telemetry
 internal import Topology
+internal import Transport
 
 extension ClusterStatus {
   /// Nil for other processes than nodes, and for a node that did not say it.
@@ -18,7 +20,10 @@ extension ClusterStatus {
   /// Names the nodes that an upgrade has not reached yet. Nil if all answering nodes speak the same protocol.
   var releasesText: String? {
     guard let newest: Int = reports.compactMap(\.protocolVersion).max() else { return nil }
-    let earlier: [String] = reports.filter { $0.protocolVersion != newest }.map(\.name)
-    return earlier.isEmpty ? nil : "Nodes with an earlier release than the others: \(earlier.joined(separator: ", "))"
+    let earlier = reports.filter { $0.protocolVersion != newest }
+    guard !earlier.isEmpty else { return nil }
+    let text = "Nodes with an earlier release than the others: \(earlier.map(\.name).joined(separator: ", "))"
+    let areTooOld = earlier.contains { $0.protocolVersion ?? 0 < TransportLimits.oldestProtocolVersion }
+    return areTooOld ? "\(text); \(Release.upgradeAdvice)" : text
   }
 }

@@ -18,7 +18,7 @@ public struct ClusterStatus: Sendable {
     /// Nil if it did not say. Releases before 0.3.0 never do.
     var version: String?
     var postgresRole: FailoverRoles.Role?
-    /// Of a sink or service that answers. An earlier release does not tell.
+    /// Of a sink or service that answers.
     var health: HealthReport?
   }
 
@@ -38,7 +38,6 @@ public struct ClusterStatus: Sendable {
     /// At that index too.
     var digests: [ReplicatedTableDigest] = []
     var load = ShardLoad()
-    /// Earlier releases do not tell.
     var isSumming: Bool?
   }
 

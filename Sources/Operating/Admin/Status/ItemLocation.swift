@@ -62,7 +62,7 @@ extension StatusReader {
         case .found(let told, let hash):
           // The node that answered may not have heard of a split.
           let seen = status.regions.first { $0.name == region.name }
-          let shard = seen?.members?.shards?.last { $0.first <= hash }?.id ?? told
+          let shard = seen?.members?.shards.last { $0.first <= hash }?.id ?? told
           let found = seen?.shards.first { $0.id == shard }
           places.append(
             ItemLocation.RegionShard(

@@ -15,7 +15,7 @@ extension MembersView {
   var zoneText: String? {
     guard !zones.isEmpty else { return nil }
     let list: String = zones.map { "\($0) (\(nodes(in: $0).joined(separator: ", ")))" }.joined(separator: ", ")
-    guard let criticalZones, !criticalZones.isEmpty else {
+    guard !criticalZones.isEmpty else {
       return "Zones: \(list). No zone holds the majority of a shard."
     }
     return "Zones: \(list). Without zone \(criticalZones.joined(separator: " or ")), some shards have no majority."

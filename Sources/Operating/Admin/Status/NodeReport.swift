@@ -102,7 +102,7 @@ extension ClusterStatus.Shard {
       for id in 0...shards { byID[id] = ClusterStatus.Shard(id: id, range: nil, leader: nil, term: 0, replicas: []) }
     }
     for report in reports {
-      for group in report.groups where view?.groups == nil || byID[group.id] != nil {
+      for group in report.groups where view == nil || byID[group.id] != nil {
         var shard = byID[group.id] ?? ClusterStatus.Shard(id: group.id, range: nil, leader: nil, term: 0, replicas: [])
         if shard.split == nil { shard.range = shard.range ?? group.range }
         shard.replicas.append(group.replica)

@@ -42,8 +42,6 @@ package struct ServiceTrouble: Sendable {
     let deadline = ContinuousClock.now + .seconds(Self.patienceSeconds)
     while ContinuousClock.now < deadline, process.state(in: folder) != .down, !Task.isCancelled {
       let started = try? await http.get("/startedz", from: endpoint, timeoutMs: 1_000 * Self.patienceSeconds)
-      // A service of an earlier release has no checks.
-      if started?.status == 404 { return HealthReport() }
       if started?.status == 200, let report = await StatusReader(folder).health(of: [process], http)[process.name] {
         return report
       }

@@ -12,7 +12,7 @@ struct ShardLoad: Equatable, Sendable {
 
   init() {}
 
-  /// Of one replica in a node's answer; a node of an earlier release tells nothing of it.
+  /// Of one replica in a node's answer.
   init(_ json: JSONValue) {
     func number(_ name: StaticString) -> UInt64? { json[name]?.integer.flatMap { UInt64(exactly: $0) } }
     items = number("items")

@@ -174,7 +174,7 @@ public struct StatusReader: Sendable {
     let nodes = region.processes.filter { $0.role == .node }.map(\.name)
     let reports: [NodeReport] = Self.reports(of: region, among: reports)
     let silent = nodes.filter { node in !reports.contains { $0.name == node } }
-    let fewest = view?.groups?.map(\.nodes.count).min() ?? copies
+    let fewest = view?.groups.map(\.nodes.count).min() ?? copies
     let groups: [ClusterStatus.Shard] = ClusterStatus.Shard.merged(
       reports, silent: silent, everyNodeHasAll: fewest == nodes.count, shards: shards, view: view)
     return ClusterStatus.Region(

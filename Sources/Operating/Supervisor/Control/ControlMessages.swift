@@ -7,7 +7,7 @@ package struct ControlRequest: Equatable, Sendable {
     case start, stop, kill, pause, resume, faults, shutDown, add, remove
     /// Of a start: its tables and data are there; it is complete; it was broken off.
     case loaded, completed, abandon
-    /// Changes nothing. A supervisor of a release without encryption refuses it.
+    /// Changes nothing, and shows that the supervisor answers.
     case knowsEncryption
     /// Changes nothing. Fails if ``remove`` would refuse the node because of its data.
     case checkRemoval

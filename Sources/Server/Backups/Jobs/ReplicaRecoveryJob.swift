@@ -14,7 +14,7 @@ struct ReplicaRecoveryJob: JobKind {
 
   func isDue(after last: JobRecord?, in catalog: Catalog, atMs: UInt64) -> Bool {
     let marks = RecoveryMarks(catalog: catalog)
-    return catalog.release >= Catalog.backupsRelease && (marks.sinceMs == nil || !marks.newReplicas.isEmpty)
+    return marks.sinceMs == nil || !marks.newReplicas.isEmpty
   }
 
   /// After a refused change, the job is due again.

@@ -65,7 +65,7 @@ enum ContinuousBackups {
   /// The setting holds whether or not the archiver answers, so a failure only leaves the times out.
   private static func answer(_ table: Table, wait: ArchiveWait, _ backups: BackupService, _ exchange: Exchange) {
     let recovery: PointInTimeRecovery? = table.definition.pointInTimeRecovery
-    guard let recovery, backups.hasArchive, exchange.service.target.catalog.release >= Catalog.backupsRelease else {
+    guard let recovery, backups.hasArchive else {
       return exchange.succeed(body(recovery, nil))
     }
     exchange.askArchive(table, wait: wait) { result in

@@ -103,9 +103,8 @@ public final class CoordinatorHost: CallTarget {
     submitHere(call) { [coordinator] outcome in completion(outcome, coordinator.takeAttempts(of: token)) }
   }
 
-  /// - Parameter version: of the protocol that both ends speak.
-  public func linkUp(_ node: NodeID, speaks version: UInt16 = EntryVersions.first) {
-    coordinator.linkUp(node, speaks: version, now: clock.now)
+  public func linkUp(_ node: NodeID) {
+    coordinator.linkUp(node, now: clock.now)
     scheduleTurnEnd()
   }
 

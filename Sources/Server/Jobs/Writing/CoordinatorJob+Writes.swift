@@ -16,7 +16,7 @@ extension CoordinatorJob {
   ///
   /// False if a shard did not answer in time, or if the lease is lost.
   func fenceWrites() -> Bool {
-    guard numbers.hasStrayWrites, catalog.release >= Catalog.backupsRelease else { return true }
+    guard numbers.hasStrayWrites else { return true }
     // It names no table, so a shard logs it and then refuses it. Only its number counts.
     let nothing: LoadItems = LoadItems(table: .shardState, settingsVersion: 0, rows: [])
     let start: Instant = site.clock.now

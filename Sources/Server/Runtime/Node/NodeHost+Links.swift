@@ -78,10 +78,7 @@ extension NodeHost: DialerDelegate {
     guard
       let reason: String = node.admit(
         id, incarnation: peer.incarnation, after: peer.formerIncarnations, start: peer.start)
-    else {
-      node.heard(id, speaks: peer.protocolVersion)
-      return nil
-    }
+    else { return nil }
     guard node.foundingConflict(with: id, incarnation: peer.incarnation) != nil else {
       return (HandshakeStatus.incarnation, reason)
     }
@@ -130,7 +127,7 @@ extension NodeHost: DialerDelegate {
     switch try? OperationFrame(frame) {
     case .requests(let requests) where !link.isDialed:
       counters.requests.add(UInt64(requests.count))
-      node.received(admitted(requests, on: link), connection: UInt64(link.tag), now: now)
+      node.received(requests, connection: UInt64(link.tag), now: now)
     case .timed(let requests) where !link.isDialed: node.startTiming(requests, connection: UInt64(link.tag), now: now)
     case .responses(let responses) where link.isDialed:
       if let other = regional[link.peer.process] {

@@ -16,12 +16,7 @@ extension NodeHost {
     guard let link = regionalDialers[peer]?.link, link.isUp else {
       return node.notSent(requests.map(\.id), to: peer.node, of: peer.region)
     }
-    // A region may run an earlier release, to which a frame with anything unknown in it says nothing.
-    let known = requests.filter { $0.operation.version <= link.protocolVersion }
-    for frame in OperationFrame.encode(known) { send(frame, on: link) }
-    guard known.count < requests.count else { return }
-    let unknown = requests.filter { $0.operation.version > link.protocolVersion }
-    node.notSent(unknown.map(\.id), to: peer.node, of: peer.region)
+    for frame in OperationFrame.encode(requests) { send(frame, on: link) }
   }
 
   var namesBehindCuts: [String] {

@@ -165,7 +165,6 @@ package final class NodeHost {
       showMetrics()
       regionMetrics.showLevels(node)
       searchSilentRegions()
-      noteEarlierProcess()
       readiness.state.publish(nodesBehindCuts: namesBehindCuts, of: ObjectIdentifier(self))
     }
     followMembers()
@@ -290,7 +289,7 @@ package final class NodeHost {
           for frame in OperationFrame.encode(merging: timings.map(\.request)) { send(frame, on: link) }
         }
       }
-      for frame in OperationFrame.encode(readable(responses, on: link)) { send(frame, on: link) }
+      for frame in OperationFrame.encode(responses) { send(frame, on: link) }
       if link.queuedBytes > Self.unsentBytesMax { mayHaveSlowLinks = true }
       return
     }

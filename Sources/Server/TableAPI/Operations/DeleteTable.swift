@@ -53,11 +53,6 @@ package enum DeleteTable {
       case .catalog(.tableInUse(let status)):
         exchange.fail(.inUse(table: name, status))
       case .catalog(.indexesInUse): exchange.fail(.indexesInUse)
-      // Only while the nodes of the region are upgraded. The text is ours.
-      case .catalog(.hasReplicas):
-        exchange.fail(
-          .validation(
-            "Table has replicas in other regions, and a node may run a release that cannot delete it: \(name)"))
       case .catalog(.deletionProtected): exchange.fail(.deletionProtected)
       case .failed(let failure): exchange.fail(APIError(failure))
       default: fatalError("DeleteTable ended with the outcome of another call.")

@@ -33,8 +33,6 @@ struct UpgradeFinding: Sendable, CustomStringConvertible {
   /// In the order of sending.
   var attempts: [Attempt]
 
-  /// The first attempt precedes every step, so it shows what the earlier release does.
-  private var hadTransactions: Bool { attempts.first?.outcome == .committed }
   private var upgradedAt: Double? { attempts.first { $0.stageWhenSent == .allProcesses }?.sentSeconds }
   private var committed: [Attempt] { attempts.filter { $0.outcome == .committed } }
   private var settled: [Attempt] {
@@ -42,18 +40,10 @@ struct UpgradeFinding: Sendable, CustomStringConvertible {
     return attempts.filter { $0.sentSeconds >= start }
   }
 
-  /// Attempts that got the proper answer while old and new nodes ran side by side.
-  private var mixed: Int {
-    let proper: RecordedTransaction.Outcome = hadTransactions ? .committed : .aborted
-    return attempts.count {
-      $0.stageWhenSent == .someNodes && $0.stageWhenAnswered == .someNodes && $0.outcome == proper
-    }
-  }
+  /// Attempts that committed while old and new nodes ran side by side.
+  private var mixed: Int { committed.count { $0.stageWhenSent == .someNodes && $0.stageWhenAnswered == .someNodes } }
 
   var violation: String? {
-    if !hadTransactions, let early: Attempt = committed.first(where: { $0.stageWhenAnswered < .allNodes }) {
-      return "\(early.name) committed before the last node was upgraded"
-    }
     guard upgradedAt != nil else {
       return "the upgrade was never complete; \(committed.count) of \(attempts.count) transactions committed"
     }
@@ -67,14 +57,13 @@ struct UpgradeFinding: Sendable, CustomStringConvertible {
 
   /// What a proof lacks.
   var gap: String? {
-    if mixed < Self.attemptsMin { return "only \(mixed) transactions were answered while old and new nodes ran" }
+    if mixed < Self.attemptsMin { return "only \(mixed) transactions committed while old and new nodes ran" }
     return settled.count < Self.attemptsMin ? "only \(settled.count) transactions were tried after the upgrade" : nil
   }
 
   var description: String {
-    "\(mixed) \(hadTransactions ? "committed" : "were refused") while old and new nodes ran; the upgrade was complete at "
-      + "\(Decimals.fixed(upgradedAt ?? 0, 1)) s; \(committed.count) committed from "
-      + "\(Decimals.fixed(committed.first?.sentSeconds ?? 0, 1)) s on"
+    "\(mixed) committed while old and new nodes ran; the upgrade was complete at "
+      + "\(Decimals.fixed(upgradedAt ?? 0, 1)) s; \(committed.count) committed in all"
   }
 }
 

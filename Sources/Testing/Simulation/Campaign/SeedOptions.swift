@@ -25,9 +25,6 @@ extension SimulationOptions {
     // Longer than most cuts, they would hide what is forgotten too early.
     options.traceInterval = .milliseconds(300)
     options.examinedItemTime = [.zero, .microseconds(20), .microseconds(300)][random.index(3)]
-    // Nodes are upgraded after coordinators, but may meet one that was forgotten.
-    var release = SeededRandom(seed: seed ^ 0x0E1D)
-    if release.chance(1, in: 4) { options.coordinatorVersion = EntryVersions.clocks - 1 }
     var transactions: SeededRandom = SeededRandom(seed: seed ^ 0x7A_0001)
     options.hasTransactions = transactions.chance(1, in: 2)
     if transactions.chance(1, in: 3) { options.tokenLifetime = .seconds(5 + transactions.below(15)) }

@@ -98,15 +98,14 @@ public final class SeedRun: SeededRun {
 
   private func backupChecks(_ region: SimulatedRegion) -> [any SimulationCheck] {
     guard options.archiving != nil else { return [] }
-    let checks: [any SimulationCheck] = [
+    return [
       BackupClients(region, seed: seed ^ 0xBAC_1000), StoreFaults(cluster, seed: seed ^ 0xBAC_2000),
+      LoadingClients(region, seed: seed ^ 0xBAC_3000),
     ]
-    // Coordinators of an earlier release do not see a table that is being filled.
-    return checks + (options.coordinatorVersion == .max ? [LoadingClients(region, seed: seed ^ 0xBAC_3000)] : [])
   }
 
   private func vectorChecks(_ region: SimulatedRegion) -> [any SimulationCheck] {
-    guard seed >= VectorCheck.firstSeed, world == nil, options.coordinatorVersion == .max else { return [] }
+    guard seed >= VectorCheck.firstSeed, world == nil else { return [] }
     return [VectorCheck(region, seed: seed ^ 0x5EC_7085)]
   }
 

@@ -19,7 +19,6 @@ final class RegisterClients {
   private(set) var violations: [Violation] = []
   private let cluster: SimulatedCluster
   private let table: SimulatedTable
-  private let faults: FaultDriver
   private let routers: Int
   private let send: (Call, _ router: Int, @escaping (CallOutcome) -> Void) -> Void
   private let onFailure: ((String, CallOutcome) -> Void)?
@@ -54,7 +53,6 @@ final class RegisterClients {
     send = endpoints?.submit ?? region.cluster.submit
     cluster = region.cluster
     table = region.table
-    faults = region.faults
     onFailure = region.onFailure
     var random = SeededRandom(seed: seed)
     gap = Span(nanoseconds: 2_000_000_000 / region.rate)
@@ -283,9 +281,6 @@ final class RegisterClients {
     default: violate("an operation was answered with something else: \(outcome)", .linearizability)
     }
     guard let healedAt, entries[place].history.invoked >= Int64(healedAt.nanoseconds) else { return }
-    // A coordinator of an earlier release issues changes by its own clock. Where that is far behind, a shard's logical time
-    // has passed a change that is being sent again.
-    if case .failed(.outcomeUnknown) = outcome, faults.haveWallClocksJumpedFar { return }
     violate("with a majority whole, \(entries[place].history.operation.short) failed: \(outcome)", .liveness)
   }
 

@@ -20,8 +20,6 @@ final class FaultDriver {
   private var weathers: [(position: Int, weather: Weather)] = []
   /// Starts of each node that failed since the last one that did not.
   private var failedStarts: [NodeID: Int] = [:]
-  /// Whether wall clocks may differ by as much as operations are remembered for, and coordinators do not know it.
-  private(set) var haveWallClocksJumpedFar = false
   /// Nodes that lost their disk at some time.
   private var wiped: Set<NodeID> = []
   /// Nodes that are asked to leave, and those that have left: their operator stops them for good.
@@ -29,8 +27,6 @@ final class FaultDriver {
   private(set) var gone: [NodeID] = []
   /// The node that is not to be started again, for now.
   private var keptDown: NodeID?
-
-  private static let farApartMs = Int(OperationStamp.windowMs) * 3 / 4
 
   private var unrests: [Int: Unrest] = [:]
   private var quarrels: [Int: Quarrel] = [:]
@@ -135,12 +131,8 @@ final class FaultDriver {
     case .slowDisk(let id, let delay): cluster.slowDown(id, by: delay)
     case .fullDisk(let id, let left): cluster.limitDisk(id, bytesLeft: left)
     case .drift(let process, let ppm): cluster.drift(process, ppm: ppm)
-    case .wallJump(let number, let milliseconds):
-      cluster.jump(coordinator: number, milliseconds: milliseconds)
-      noteSpread(isFar: cluster.wallClockSpreadMs >= Self.farApartMs)
-    case .strayClock(let process, let milliseconds):
-      cluster.stray(process, milliseconds: milliseconds)
-      if process.isNode { watchForDisputes(position) } else { noteSpread(isFar: true) }
+    case .wallJump(let number, let milliseconds): cluster.jump(coordinator: number, milliseconds: milliseconds)
+    case .strayClock(let process, let milliseconds): cluster.stray(process, milliseconds: milliseconds)
     case .damage(let id, let damage, let seed): return spoil(id, damage, seed)
     case .drain(let id):
       leaving.append(id)
@@ -188,20 +180,6 @@ final class FaultDriver {
     // They end by themselves.
     case .drain, .split, .replication, .elsewhere: break
     case .deafRegion, .lonelyRegion, .weatherBetweenRegions: endBetweenRegions(fault)
-    }
-  }
-
-  /// Coordinators of an earlier release go by their own clocks.
-  private func noteSpread(isFar: Bool) {
-    guard isFar, cluster.options.coordinatorVersion < EntryVersions.clocks else { return }
-    haveWallClocksJumpedFar = true
-  }
-
-  /// A node's wrong clock dates changes only on a node that cannot tell which clock is right. Its reading outlasts the fault.
-  private func watchForDisputes(_ position: Int) {
-    guard cluster.options.coordinatorVersion < EntryVersions.clocks else { return }
-    cluster.watchers[position] = { [unowned self] in
-      noteSpread(isFar: cluster.machine($0.from).node?.isTimeDisputed == true)
     }
   }
 

@@ -7,8 +7,7 @@ enum Growth {
     -> [TimedFault]
   {
     var random = SeededRandom(seed: seed)
-    // Coordinators are upgraded before shards can split.
-    guard regions[0].coordinatorVersion == .max, random.chance(4, in: 5) else { return [] }
+    guard random.chance(4, in: 5) else { return [] }
     var faults: [TimedFault] = []
     for _ in 0...random.below(3) {
       var at = random.below(length.nanoseconds)

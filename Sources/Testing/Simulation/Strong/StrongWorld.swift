@@ -24,7 +24,8 @@ enum StrongWorld {
   private static func cluster(_ random: inout SeededRandom) -> SimulationOptions {
     var options = SimulationOptions.drawn(seed: random.next())
     (options.nodes, options.hasZones, options.shards) = (3, false, 1 + random.index(2))
-    (options.coordinatorVersion, options.archiving, options.encryption) = (.max, nil, .off)
+    options.archiving = nil
+    options.encryption = .off
     options.tickInterval = .milliseconds(20)
     options.snapshotChunkBytes = 256 << 10
     // Each cluster must be able to take in the batches of the others.

@@ -37,11 +37,7 @@ final class TransferClients: SimulationCheck {
     next()
   }
 
-  /// A region allows transactions only after its metadata leader has heard every node.
-  func majorityIsHealed(broken: NodeID?) {
-    let releases: [UInt8] = cluster.nodeIDs.compactMap { cluster.node($0)?.catalog?.release }
-    if broken == nil || releases.contains(where: { $0 >= Catalog.transactionsRelease }) { demandCommit() }
-  }
+  func majorityIsHealed(broken: NodeID?) { demandCommit() }
 
   func stop() { isRunning = false }
 

@@ -140,10 +140,7 @@ extension SimulatedCluster {
     if refusedSecond != nil { return failed(other, .refusal, .oldCopy(second.configuration)) }
     if refusedFirst != nil { return failed(one, .refusal, .oldCopy(first.configuration)) }
     for (id, peer) in [(one, other), (other, one)] {
-      onNode(id) {
-        $0.heard(peer, speaks: .max)
-        $0.linkUp(peer, now: $1)
-      }
+      onNode(id) { $0.linkUp(peer, now: $1) }
     }
   }
 
@@ -199,7 +196,7 @@ extension SimulatedCluster {
     }
     if let earlier = router.linksUp[id] { linkDown(id, earlier, number, routerLife) }
     router.linksUp[id] = life
-    onCoordinator(number, routerLife) { $0.linkUp(id, speaks: options.coordinatorVersion, now: $1) }
+    onCoordinator(number, routerLife) { $0.linkUp(id, now: $1) }
   }
 
   func linkDown(_ id: NodeID, _ life: UInt64, _ number: Int, _ routerLife: UInt64) {

@@ -335,10 +335,4 @@ extension SimulatedCluster {
     let times = routers.map { $0.clock.soundTimeMs(now) }
     return (times.reduce(nodes.oldest, min), times.reduce(nodes.newest, max))
   }
-
-  /// How far the coordinators' wall clocks are apart from each other or from the world's.
-  var wallClockSpreadMs: Int {
-    let offsets = routers.map(\.clock.wallOffsetMs) + [0]
-    return (offsets.max() ?? 0) - (offsets.min() ?? 0)
-  }
 }

@@ -10,8 +10,6 @@ public struct SimulationOptions: Sendable {
   /// The nodes lie in three zones, in turn.
   public var hasZones: Bool = false
   public var coordinators = 1
-  /// Of the protocol between processes that coordinators speak: one of an earlier release knows less.
-  public var coordinatorVersion = UInt16.max
   public var shards = 2
   public var replication = 3
   /// Messages between processes that never arrive, of a thousand.

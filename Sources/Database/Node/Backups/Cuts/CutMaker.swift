@@ -87,9 +87,7 @@ final class CutMaker {
 
   private func beginGlance(_ catalog: Catalog, now: Instant, atMs: UInt64) -> Bool {
     let nodes = catalog.members?.members.map(\.node) ?? node.configuration.founders
-    guard isIdle, glanceAt <= now, nodes.allSatisfy({ node.maker.heard.speaks(EntryVersions.archiveMarks, $0) }) else {
-      return false
-    }
+    guard isIdle, glanceAt <= now else { return false }
     glance = Glance(at: nodes, by: archiver, now: now, atMs: atMs)
     return true
   }

@@ -28,7 +28,7 @@ final class SharedCuts: NodeService {
       archive: archive, storedMs: storedMs, fromMs: cut.fromMs, untilMs: cut.untilMs, parts: cut.parts)
     keep(shared, now: now)
     for peer: NodeID in node.replica(.metadata)?.raft.membership.voters.map(\.node) ?? []
-    where peer != node.configuration.node && node.maker.heard.speaks(EntryVersions.sharedCuts, peer) {
+    where peer != node.configuration.node {
       node.requests.send(Request(id: RequestNumbers.unheard, shard: .metadata, operation: .feature(shared)), to: peer)
     }
   }
