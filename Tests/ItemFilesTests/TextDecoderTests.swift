@@ -60,6 +60,22 @@ private func wide<Unit: FixedWidthInteger>(_ units: some Sequence<Unit>, isBigEn
     #expect(decoded(Array("id\n".utf8) + bytes).hasPrefix("2: the text is not UTF-8"))
   }
 
+  @Test func aNameThatNearlyFitsIsRefused() {
+    #expect(decoded([0x8A, 0x61], "windows-1250") == "Ša")
+    #expect(decoded([0x8A, 0x61], "latin2").hasPrefix("1: the text is not latin2"))
+    #expect(decoded(wide("id".utf16, isBigEndian: true), "UTF-16").contains("utf-16le or utf-16be"))
+    #expect(decoded([0x8A], "cp1250", path: "a.encoding=latin2.csv").hasSuffix("in its path"))
+  }
+
+  @Test func anOptionThatWasMeantForAnotherFileGarblesNoUTF8() throws {
+    func text(_ file: String, path: String) throws(TextFault) -> String {
+      try TextDecoder.text(of: Array(file.utf8), EncodingChoice(path: path, or: "windows-1250"))
+    }
+    #expect(throws: TextFault.self) { try text("Müller", path: "a.csv") }
+    #expect(try text("Miller", path: "a.csv") == "Miller")
+    #expect(try text("Müller", path: "a.encoding=utf-8.csv") == "Müller")
+  }
+
   @Test func utf16WithoutAMarkIsRefused() {
     #expect(decoded(wide("id\na".utf16)).hasPrefix("1: the text has a zero byte"))
     #expect(decoded(wide("id\na".utf16, isBigEndian: true), "cp1252").hasPrefix("1: the text has a zero byte"))

@@ -6,6 +6,8 @@ package struct EncodingChoice: Sendable {
 
   let name: String?
   let advice: String?
+  /// The name comes from an option or a key, which may have been meant for another file.
+  private(set) var isShared = false
 
   /// - Parameter advice: how to name an encoding, such as `--encoding NAME`.
   package init(_ name: String?, namedWith advice: String?) {
@@ -19,13 +21,19 @@ package struct EncodingChoice: Sendable {
     path: String, or name: String? = nil,
     namedWith advice: String = "a file name like visits.encoding=NAME.csv"
   ) {
-    let part = path.split { $0 == "/" || $0 == "." }.last { $0.hasPrefix(Self.label) }
-    self.init(part.map { String($0.dropFirst(Self.label.count)) } ?? name, namedWith: advice)
+    if let part = path.split(whereSeparator: { $0 == "/" || $0 == "." }).last(where: { $0.hasPrefix(Self.label) }) {
+      self.init(String(part.dropFirst(Self.label.count)), namedWith: "another encoding=NAME in its path")
+    } else {
+      self.init(name, namedWith: advice)
+      isShared = name != nil
+    }
   }
 
   /// Why the name cannot be used; nil if it can.
   package static func refusal(of name: String) -> String? {
     guard UTF8Converter(from: name) == nil else { return nil }
-    return "the encoding '\(name)' is unknown on this system; 'iconv --list' shows the known ones"
+    return
+      "the encoding '\(name)' is unknown; write it like utf-8, windows-1252 (Windows calls that ANSI in western Europe), "
+      + "windows-1250 or cp932. 'iconv --list' shows all names"
   }
 }

@@ -20,6 +20,11 @@ package struct TextDecoder {
   /// CR and LF that were appended to UTF-16 as single bytes read as this. Unicode has no such character.
   private static let appendedLineEnd = Array("\u{0A0D}".utf8)
 
+  /// The first byte of the control characters U+0080 to U+009F.
+  private static let controlLead: UInt8 = 0xC2
+  /// Without a mark, these names leave the order of bytes open.
+  private static let namesWithoutOrder = ["utf-16", "utf16", "utf-32", "utf32", "ucs-2", "unicode"]
+
   private var choice: EncodingChoice
   private var start: [UInt8] = []
   private var converter: UTF8Converter?
@@ -35,7 +40,16 @@ package struct TextDecoder {
     var decoder = TextDecoder(choice)
     let text = decoder.decode(file, isLast: true)
     if let fault = decoder.fault { throw fault }
+    if decoder.choice.isShared, text != file, isUTF8BeyondASCII(file) {
+      throw TextFault(
+        cause: "the file looks like UTF-8 and not like \(decoder.encoding); "
+          + "name the encoding of each file in its path, as in visits.encoding=utf-8.csv")
+    }
     return String(decoding: text, as: UTF8.self)
+  }
+
+  private static func isUTF8BeyondASCII(_ file: [UInt8]) -> Bool {
+    file.contains { $0 >= 0x80 } && String(validating: file, as: UTF8.self) != nil
   }
 
   /// The text that this piece completes, up to a ``fault``. It may be empty.
@@ -45,11 +59,7 @@ package struct TextDecoder {
     guard let (text, isValid) = converter?.convert(bytes, isLast: isLast) else { return [] }
     let end = countLines(in: text)
     if end == text.count, isValid { return text }
-    let isZero = text.dropFirst(end).first == 0
-    refuse(
-      isZero
-        ? "the text has a zero byte, as damaged files and UTF-16 without a byte-order mark do"
-        : "the text is not \(encoding)")
+    refuse(at: text.dropFirst(end).first)
     return Array(text[..<end])
   }
 
@@ -66,6 +76,10 @@ package struct TextDecoder {
     }
     let mark = ByteOrderMark.at(startOf: start)
     if let mark { choice = EncodingChoice(mark.encoding, namedWith: nil) }
+    guard !Self.namesWithoutOrder.contains(encoding.lowercased()) else {
+      fault = TextFault(cause: "the file has no byte-order mark, so name the order too, as in utf-16le or utf-16be")
+      return []
+    }
     converter = UTF8Converter(from: encoding)
     if converter == nil { fault = EncodingChoice.refusal(of: encoding).map { TextFault(cause: $0) } }
     return Array(start.dropFirst(mark?.bytes.count ?? 0))
@@ -74,20 +88,32 @@ package struct TextDecoder {
   /// Stops at the first character that iconv lets pass but no text has, and returns where it stopped.
   private mutating func countLines(in text: [UInt8]) -> Int {
     let isUTF16 = encoding == "UTF-16LE"
+    let isUnicode = encoding.lowercased().hasPrefix("utf")
     for (index, byte) in text.enumerated() {
+      // ISO 8859 has control characters where Windows has letters, such as Š and €.
+      let isControl = !isUnicode && byte == Self.controlLead && text[index + 1] < 0xA0
       let isBeyondUnicode = byte > 0xF4 || byte == 0xF4 && text[index + 1] >= 0x90
       let isAppended = isUTF16 && byte == 0xE0 && text[index...].starts(with: Self.appendedLineEnd)
-      if byte == 0 || isBeyondUnicode || isAppended { return index }
+      if byte == 0 || isControl || isBeyondUnicode || isAppended { return index }
       if byte == 0x0D || byte == 0x0A && previous != 0x0D { line += 1 }
       previous = byte
     }
     return text.count
   }
 
-  private mutating func refuse(_ cause: String) {
+  /// - Parameter byte: the one at which the text stops; nil if iconv stopped.
+  private mutating func refuse(at byte: UInt8?) {
     let naming = choice.advice.map {
-      ", or name its encoding (such as windows-1250, windows-1252 or utf-16le) with \($0)"
+      ", or name its encoding (such as windows-1250, windows-1252, cp932 or utf-16le) with \($0)"
     }
-    fault = TextFault(line: line, cause: "\(cause); save the file as UTF-8\(naming ?? "")")
+    let remedy = "save the file as UTF-8\(naming ?? "")"
+    let cause =
+      switch byte {
+      case 0 where line > 1:
+        "the text has a zero byte, as damaged files and those of PowerShell's >> do; write it again"
+      case 0: "the text has a zero byte, as UTF-16 without a byte-order mark does; \(remedy)"
+      default: "the text is not \(encoding); \(remedy)"
+      }
+    fault = TextFault(line: line, cause: cause)
   }
 }

@@ -47,7 +47,7 @@ struct ImportDescription {
     let folder = "s3://\(request.source.bucket ?? "")/AWSDynamoDB/ImportErrors/\(transfer.id)/"
     let report =
       "\(listed) errors are listed in \(progress.reportFiles > 0 ? "\(folder) or " : "")the coordinator's log. "
-      + "Search it for \(transfer.id)"
+      + "Search it for \(transfer.id). To import the corrected files, delete the table first or name another one"
     let lines: [String] =
       ["Some of the items failed validation checks and were not imported."] + progress.firstErrors + [report]
     return JobFailure(code: "ItemValidationError", message: lines.joined(separator: "\n"))
