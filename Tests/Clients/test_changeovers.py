@@ -14,14 +14,10 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-import botocore.exceptions
-import pytest
-from clusters import BINARY, refusal
-from signed_cluster import allowing, outcome
+from clusters import BINARY, gantry
 from test_encryption import Site, site  # noqa: F401
 from waiting import until
 
-ARN: str = "arn:aws:dynamodb:us-east-1:000000000000:table/people"
 SINGLE_COPIES: str = """
 nodeSettings: {electionMinMs: 1200, electionMaxMs: 1800}
 regions:
@@ -39,65 +35,41 @@ def serving(server: socketserver.BaseServer) -> Iterator[None]:
         server.server_close()
 
 
-def protocol_7_relay(port: int) -> socketserver.ThreadingTCPServer:
-    """Leads to a node, and tells it that the caller speaks protocol 7."""
+def old_protocol_relay(port: int) -> socketserver.ThreadingTCPServer:
+    """Leads to a node, and tells it that the caller speaks the protocols 2 to 17."""
 
     class Relay(socketserver.BaseRequestHandler):
         def handle(self) -> None:
-            # The header gantry-protocol as HPACK writes it, with a value of two digits. The frame must keep its length.
+            # The header gantry-protocol as HPACK writes it, and the oldest version after it. The frame must keep its length.
             header: bytes = bytes.fromhex("987526cf4b5761d2721e8f02")
+            versions = re.compile(b"(?s)(" + re.escape(header) + rb")\d\d(.{1,24}?\x02)\d\d")
             with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)) as node:
                 while data := (source := select.select([node, self.request], [], [])[0][0]).recv(65536):
                     if source is node:
                         self.request.sendall(data)
                     else:
-                        node.sendall(re.sub(re.escape(header) + rb"\d\d", lambda _: header + b"07", data))
+                        node.sendall(versions.sub(rb"\g<1>17\g<2>02", data))
 
     server: socketserver.ThreadingTCPServer = socketserver.ThreadingTCPServer(("127.0.0.1", 0), Relay)
     server.daemon_threads = True
     return server
 
 
-def restart_coordinator(site: Site, settings: str) -> None:
+def test_both_ends_name_the_ways_out_when_a_peer_is_too_old(site: Site, tmp_path: Path) -> None:
+    site.up(1)
     site.run("cluster", "stop", "c1")
-    (site.data / "c1/settings.yaml").write_text(settings)
-    site.run("cluster", "start", "c1")
-
-
-def test_an_earlier_coordinator_neither_gets_nor_removes_policies(site: Site) -> None:
-    site.up(1)
-    policy: str = json.dumps(allowing("dynamodb:GetItem", Principal={"AWS": "000000000000"}, Resource=ARN))
-    revision: str = site.client.put_resource_policy(ResourceArn=ARN, Policy=policy)["RevisionId"]
-    settings: str = (site.data / "c1/settings.yaml").read_text()
     address: str = json.loads((site.data / "cluster.json").read_text())["regions"][0]["nodes"][0]["address"]
-    relay: socketserver.ThreadingTCPServer = protocol_7_relay(int(address.split(":")[1]))
-    with serving(relay):
-        restart_coordinator(site, settings.replace(address, f"127.0.0.1:{relay.server_address[1]}"))
-        site.put()
-        assert outcome(site.client.get_resource_policy, ResourceArn=ARN) == "PolicyNotFoundException"
-        with pytest.raises(botocore.exceptions.ClientError, match="Upgrade this coordinator"):
-            site.client.tag_resource(ResourceArn=ARN, Tags=[{"Key": "ward", "Value": "A"}])
-    restart_coordinator(site, settings)
-    assert site.client.get_resource_policy(ResourceArn=ARN)["RevisionId"] == revision
-
-
-class EarlierSupervisor(socketserver.StreamRequestHandler):
-    def handle(self) -> None:
-        self.rfile.readline()
-        self.wfile.write(b'{"ok":false,"error":"the supervisor is of another version"}\n')
-
-
-def test_no_conversion_begins_under_an_earlier_supervisor(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
-    site.up(1)
-    monkeypatch.chdir(site.data)
-    real: Path = Path("supervisor.sock").rename("real.sock")
-    try:
-        with serving(socketserver.UnixStreamServer("supervisor.sock", EarlierSupervisor)):
-            said: str = refusal("encryption", "convert", "--master-key-file", site.key, "--data", site.data)
-    finally:
-        real.rename("supervisor.sock")
-    assert "earlier release" in said
-    assert str(site.key) not in (site.data / "n1/settings.yaml").read_text()
+    relay: socketserver.ThreadingTCPServer = old_protocol_relay(int(address.split(":")[1]))
+    settings, log = tmp_path / "old.yaml", tmp_path / "old.log"
+    settings.write_text((site.data / "c1/settings.yaml").read_text().replace(address, f"127.0.0.1:{relay.server_address[1]}"))
+    ways = "stop the whole cluster and start it with this release, or first upgrade it node by node to 0.4.0"
+    command = [BINARY, "coordinator", "--config", settings]
+    with serving(relay), log.open("w") as output, subprocess.Popen(command, stdout=output, stderr=output) as old:
+        try:
+            until(lambda: ways in log.read_text())
+        finally:
+            old.terminate()
+    assert ways in gantry("cluster", "logs", "n1", "--data", site.data)
 
 
 def test_a_move_ends_although_only_the_new_node_knows_the_leader(site: Site) -> None:
