@@ -68,7 +68,7 @@ def test_pages_of_any_size_add_up_to_the_result(client, table):
         "PK = 'b' AND SK > 0 AND SK <= 3 AND SK <> 2": "b1 b3",
         "PK = 'b' AND SK > 2 AND SK < 1": "",
         "PK = 'b' AND SK BETWEEN -+1 AND - -1": "b0 b1",
-        "PK = 'b' AND (SK = 0 OR SK > 2) = false AND true = (x IS MISSING)": "b1 b2",
+        "PK = 'b' AND SK > 0 AND SK <= 2 AND true = (x IS MISSING)": "b1 b2",
     }
     for limit in (1, 2, 3, 100):
         for where, result in expected.items():
@@ -76,6 +76,8 @@ def test_pages_of_any_size_add_up_to_the_result(client, table):
             assert names(found) == result.split(), where
             assert all(len(page["Items"]) <= limit for page in found)
         assert sorted(names(pages(client, f'SELECT * FROM "{table}" WHERE SK = 1', Limit=limit))) == ["a1", "b1", "c1"]
+    negated = f'''SELECT * FROM "{table}" WHERE PK = 'b' AND (SK = 0 OR SK > 2) = false'''
+    assert "non-primary key attributes" in refusal(client, negated)
 
 
 @pytest.mark.parametrize("rest", ["", " WHERE PK = 'a' ORDER BY SK DESC", " WHERE PK = 'a' AND SK IN [0, 1, 2]"])
