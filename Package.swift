@@ -470,7 +470,7 @@ let package = Package(
     tests(
       "RuntimeTests",
       uses: [
-        "Catalog", "Environment", "Items", "Journal", "Messages", "Node", "Runtime", "Serving", "Settings",
+        "Catalog", "Environment", "Items", "Journal", "Messages", "Node", "OS", "Runtime", "Serving", "Settings",
         "SimulatedDisk", "Telemetry", "Transport", logging,
       ]),
     tests(

@@ -62,7 +62,7 @@ import Testing
     cluster.pause(leader.id)
     for follower: TestNode in cluster.nodes where follower !== leader { follower.tick(after: leader.now.since(began)) }
     cluster.settle()
-    for (to, bytes) in effects.consensus where !Pulse.isOne(bytes) {
+    for (to, bytes, _) in effects.consensus where !Pulse.isOne(bytes) {
       cluster[to].receive(try ConsensusFrame(bytes), from: leader.id)
     }
     cluster.settle()

@@ -119,7 +119,7 @@ final class TestNode {
 
   private func collect(_ effects: NodeEffects) {
     notices += effects.notices
-    for (to, bytes) in effects.consensus {
+    for (to, bytes, _) in effects.consensus {
       if let frame = try? ConsensusFrame(bytes) { consensus.append((to, frame)) }
     }
     bulk += effects.bulk

@@ -16,6 +16,8 @@
     case leaseIgnoresDrift
     /// A voter that restarts is not silent for the promise that it may have made.
     case restartedVoterForgetsPromise
+    /// A refused connection counts as the death of the process behind it.
+    case refusalProvesDeath
     /// Resting followers do not wake when the beats of their leader's node end.
     case restOutlastsSilence
     /// The replicas of a node that stays dead are not rebuilt, although the settings ask for it.

@@ -8,10 +8,13 @@ public struct NodeNotice: Equatable, Sendable {
   public var text: String
 }
 
+/// An encoded frame for a consensus connection. An urgent one must not wait behind the others, which may carry entries.
+public typealias PeerFrame = (node: NodeID, bytes: [UInt8], isUrgent: Bool)
+
 /// What a node wants done after one turn, in order.
 public struct NodeEffects {
   /// Encoded ``Beat``s and ``ConsensusFrame``s, few a peer, those that need no sync first.
-  public var consensus: [(node: NodeID, bytes: [UInt8])] = []
+  public var consensus: [PeerFrame] = []
   /// Encoded ``SnapshotFrame``s, to be sent on the bulk connections; one that is lost is asked for again.
   public var bulk: [(node: NodeID, bytes: [UInt8])] = []
   /// Requests of this node to other nodes, on connections for operations.

@@ -3,7 +3,7 @@ public import Environment
 /// Elections that do not wait for a time-out, because the leader's death is proven.
 extension RaftGroup {
   /// The driver has proof that the process that led as `leader` is gone: not that it is silent, but that it can send
-  /// nothing any more (its address refuses, or answers as a newer process). The proof must be about the process whose
+  /// nothing any more (the kernel has released its lock). The proof must be about the process whose
   /// messages made it the leader known here.
   ///
   /// `term`: the one in which that process was known to lead when the proof was asked for. A later process of the same

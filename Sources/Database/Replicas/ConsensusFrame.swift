@@ -75,6 +75,14 @@ extension Message {
     if case .append(_, let entries, _, _) = body { !entries.isEmpty } else { false }
   }
 
+  /// Whether a late arrival would cost a leader its term, or delay an election. Appends and their answers keep their order.
+  public var isUrgent: Bool {
+    switch body {
+    case .heartbeat, .heartbeatAnswer, .preVote, .preVoteAnswer, .vote, .voteAnswer: true
+    case .append, .appendAnswer, .appendConflict, .installSnapshot, .timeoutNow: false
+    }
+  }
+
   /// Whether all of its operations may use the reserve of a full disk (TRAPS 38).
   public var usesReserve: Bool {
     guard case .append(_, let entries, _, _) = body else { return false }

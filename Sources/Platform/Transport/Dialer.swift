@@ -102,7 +102,6 @@ public final class Dialer {
       loop: loop, options: options, faults: faults, local: local,
       dialing: (transportClass, "\(host):\(port)", expectedProcess), owner: self)
     state = .dialing(handler)
-    delegate?.dialBegins(self)
     connect(handler)
   }
 
@@ -112,6 +111,7 @@ public final class Dialer {
   }
 
   private func connect(_ handler: LinkHandler) {
+    if handler.isRejected { return handler.finish(.refusedAddress) }
     let bootstrap = ClientBootstrap(group: loop)
       .connectTimeout(options.connectTimeout.amount)
       .transportOptions()
@@ -154,7 +154,7 @@ public final class Dialer {
     delegate?.dialFailed(self, reason: failure)
   }
 
-  /// A process that died refuses the next attempt, which proves its death; so that one does not wait for the back-off.
+  /// The owner looks for a death after each failed attempt, so the first one does not wait for the back-off.
   private func redial() { state = .waiting(schedule(TransportLimits.redialAfter) { $0.dial() }) }
 
   private func pause() { state = .waiting(schedule(backOff.pause()) { $0.dial() }) }

@@ -2,7 +2,7 @@ internal import Telemetry
 
 /// Why a link went down, or why an attempt to make one failed.
 public enum LinkFailure: Error, Hashable, Sendable {
-  /// The address answered that nobody listens there. On loopback this proves that the process is dead.
+  /// The address answered that nobody listens there. A firewall may say so of a living process.
   case refusedAddress
   /// No answer to the connection attempt or to the handshake in time: dead, paused or cut off, nobody knows which.
   case timedOut

@@ -75,7 +75,7 @@ final class FitnessService: NodeService {
     var peers: Set<NodeID> = []
     for replica in node.replicas { for voter in replica.raft.membership.voters { peers.insert(voter.node) } }
     for peer in node.nodes where peer != node.configuration.node && peers.contains(peer) {
-      node.effects.consensus.append((peer, links[peer, default: LinkGauge()].pulse(report, now: now).encode()))
+      node.effects.consensus.append((peer, links[peer, default: LinkGauge()].pulse(report, now: now).encode(), true))
     }
   }
 }

@@ -418,21 +418,15 @@ extension Node {
     membership.linkUp(node)
   }
 
-  /// A group that a node was known to lead, and in which term.
-  public struct Leadership: Equatable, Sendable {
-    let group: GroupID
-    let term: Term
-  }
-
-  /// The groups that the node is known to lead. Call this before connecting: a refused connection proves only that
-  /// these leaderships have ended.
-  public func leaderships(of node: NodeID) -> [Leadership] {
-    replicas.filter { $0.leader == node }.map { Leadership(group: $0.group, term: $0.raft.term) }
-  }
-
-  /// The process with those leaderships has ended: its address refuses connections. Its groups elect without waiting
-  /// for a time-out. Terms that a later process of the same node won are not affected.
-  public func processDied(leading: [Leadership], now: Instant) {
-    for led in leading { replica(led.group)?.leaderDied(in: led.term, now: now) }
+  /// A connection to that node has ended or could not be made.
+  ///
+  /// - Parameter hasEnded: the kernel proves that every process of the node that was heard here has ended. Only then do
+  ///   its groups elect without waiting for a time-out. Otherwise it may still use its leases.
+  public func connectionFailed(to peer: NodeID, hasEnded: Bool, now: Instant) {
+    #if GANTRY_PLANTS
+      let hasEnded = hasEnded || Plants.planted == .refusalProvesDeath
+    #endif
+    guard hasEnded else { return }
+    for replica in replicas where replica.leader == peer { replica.leaderDied(in: replica.raft.term, now: now) }
   }
 }

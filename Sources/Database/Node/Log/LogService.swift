@@ -65,7 +65,7 @@ final class LogService: NodeService {
   }
 
   /// Takes what the replicas have made in a turn. Returns frames that may leave at once.
-  func write(_ output: ReplicaOutput, now: Instant) -> [(node: NodeID, bytes: [UInt8])] {
+  func write(_ output: ReplicaOutput, now: Instant) -> [PeerFrame] {
     takenWhileFull = (0, 0)
     if output.hasApplied { overlayBytes = node.overlayBytes }
     for outgoing in output.messages where outgoing.part.message.carriesEntries {
@@ -76,7 +76,7 @@ final class LogService: NodeService {
     let unheld = gate.takeUnheld(journal: journal)
     for (group, ticket) in unheld.tickets { node.replica(group)?.persisted(ticket) }
     defer { released = [] }
-    var all: [(node: NodeID, bytes: [UInt8])] = frames(released.isEmpty ? output.messages : output.messages + released)
+    var all: [PeerFrame] = frames(released.isEmpty ? output.messages : output.messages + released)
     if !unheld.messages.isEmpty { all += frames(unheld.messages) }
     return all
   }
@@ -137,15 +137,19 @@ final class LogService: NodeService {
   }
 
   /// Messages to one node travel together.
-  private func frames(_ messages: [ReplicaOutput.Outgoing]) -> [(node: NodeID, bytes: [UInt8])] {
+  private func frames(_ messages: [ReplicaOutput.Outgoing]) -> [PeerFrame] {
     guard !messages.isEmpty else { return [] }
-    var frames: [(node: NodeID, bytes: [UInt8])] = []
+    var frames: [PeerFrame] = []
     var parts: [ConsensusFrame.Part] = []
     parts.reserveCapacity(messages.count)
     for node in node.nodes {
-      for place: Int in messages.indices where messages[place].node == node { parts.append(messages[place].part) }
-      if parts.isEmpty { continue }
-      for frame in ConsensusFrame.encode(parts) { frames.append((node, frame)) }
+      var urgent: [ConsensusFrame.Part] = []
+      for place: Int in messages.indices where messages[place].node == node {
+        let part = messages[place].part
+        if part.message.isUrgent { urgent.append(part) } else { parts.append(part) }
+      }
+      if !urgent.isEmpty { for frame in ConsensusFrame.encode(urgent) { frames.append((node, frame, true)) } }
+      if !parts.isEmpty { for frame in ConsensusFrame.encode(parts) { frames.append((node, frame, false)) } }
       parts.removeAll(keepingCapacity: true)
     }
     return frames

@@ -98,7 +98,7 @@ final class RestService {
       pair.record.hasChanged = false
       let asOf = Instant(nanoseconds: max(pair.record.followerClock.nanoseconds, age) - age)
       let beat = Beat(process: process, sentAt: now, followerClock: asOf, groups: pair.groups)
-      node.effects.consensus.append((pair.record.node, beat.encode()))
+      node.effects.consensus.append((pair.record.node, beat.encode(), true))
     }
   }
 
@@ -129,7 +129,7 @@ final class RestService {
     let answer = Beat(
       process: beat.process, sentAt: beat.sentAt, followerClock: now,
       promise: node.configuration.raft.electionTimeoutMin, groups: Beat.encode(refused))
-    node.effects.consensus.append((peer, answer.encode()))
+    node.effects.consensus.append((peer, answer.encode(), true))
   }
 
   /// Lets the replicas of these groups rest, and wakes the pair's other ones. Returns the groups that cannot rest here.

@@ -15,6 +15,10 @@ extension NodeHost: DialerDelegate {
       connections[nextConnection] = link
       nextConnection += 1
     }
+    if link.transportClass == .consensus {
+      peerProcesses.linkUp(peer.process, start: peer.start)
+      if !link.isDialed, let node = peers[peer.process] { urgentLinks[node] = link }
+    }
     if link.isDialed && link.transportClass == .operations, let node = peers[peer.process] {
       foreignPeers.remove(node)
       self.node.linkUp(node, now: clock.now)
@@ -30,14 +34,14 @@ extension NodeHost: DialerDelegate {
       node.connectionEnded(UInt64(link.tag))
     }
     if link.isDialed && link.transportClass == .operations { answersEnd(on: link) }
+    if link.transportClass == .consensus {
+      urgentLinks = urgentLinks.filter { $0.value !== link }
+      peerProcesses.linkDown(start: link.peer.start, now: clock.now)
+      connectionFailed(to: link.peer.process)
+    }
     logger.info(
       "link down",
       metadata: ["peer": "\(link.peer.process)", "class": "\(link.transportClass.name)", "reason": "\(reason)"])
-  }
-
-  package func dialBegins(_ dialer: Dialer) {
-    guard let peer = dialer.expectedProcess.flatMap({ peers[$0] }) else { return }
-    ledAtDial[ObjectIdentifier(dialer)] = node.leaderships(of: peer)
   }
 
   package func dialFailed(_ dialer: Dialer, reason: LinkFailure) {
@@ -46,10 +50,7 @@ extension NodeHost: DialerDelegate {
       node.wasRefused()
       stop(.oldCopy(node.configuration))
     case .refused(status: HandshakeStatus.founding, _): metOtherFounding(dialer.expectedProcess.flatMap { peers[$0] })
-    // On loopback the kernel that refuses is the one that knows; elsewhere a machine in between could have answered.
-    case .refusedAddress where Self.isLoopback(dialer.host):
-      processDied(leading: ledAtDial[ObjectIdentifier(dialer)] ?? [])
-    default: break
+    default: if dialer.transportClass == .consensus { connectionFailed(to: dialer.expectedProcess) }
     }
   }
 
@@ -62,13 +63,10 @@ extension NodeHost: DialerDelegate {
     stop(.otherFounding(node.configuration))
   }
 
-  private static func isLoopback(_ host: String) -> Bool {
-    host.hasPrefix("127.") || host == "localhost" || host == "::1"
-  }
-
-  private func processDied(leading: [Node.Leadership]) {
-    guard !leading.isEmpty else { return }
-    node.processDied(leading: leading, now: clock.now)
+  private func connectionFailed(to process: String?) {
+    guard let process, let peer = peers[process] else { return }
+    let now = clock.now
+    node.connectionFailed(to: peer, hasEnded: peerProcesses.haveEnded(process, now: now), now: now)
     scheduleTurnEnd()
   }
 

@@ -64,8 +64,9 @@ package final class NodeHost {
   var mayHaveSlowLinks: Bool = false
   var nextConnection: UInt64 = 1
   private var localWaiters: [UInt64: (Answer) -> Void] = [:]
-  /// What the peer of a dialer was known to lead when its newest attempt began.
-  var ledAtDial: [ObjectIdentifier: [Node.Leadership]] = [:]
+  var peerProcesses = PeerProcesses()
+  /// The consensus links that other nodes have dialed. They carry no entries from this end, so urgent frames take them.
+  var urgentLinks: [NodeID: Link] = [:]
   /// Peers that may know this node only from when it had no data.
   var untoldPeers: [NodeID] = []
   /// Peers that last ran on data of another founding.
@@ -250,7 +251,10 @@ package final class NodeHost {
     if let failure = effects.failure { return stop(failure) }
     for notice in effects.notices { log(notice) }
     // Before a thread is woken, which may take this one's core: the followers' syncs end later than this node's.
-    for (node, bytes) in effects.consensus { links[.consensus]?[node]?.link?.sendAtOnce(bytes) }
+    for (node, bytes, isUrgent) in effects.consensus {
+      let link = isUrgent ? urgentLinks[node] : nil
+      (link ?? links[.consensus]?[node]?.link)?.sendAtOnce(bytes)
+    }
     for (node, bytes) in effects.bulk { links[.bulk]?[node]?.link?.send(bytes) }
     for (node, requests) in effects.requests { ask(requests, of: node) }
     for (region, node, requests) in effects.regional { ask(requests, of: RegionalNode(region: region, node: node)) }

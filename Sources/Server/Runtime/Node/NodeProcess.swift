@@ -228,6 +228,7 @@ private final class NodeAssembly: @unchecked Sendable {
     guard let transport, let address = HostPort(settings.listen) else {
       return loop.makeFailedFuture(ProcessFailure("'listen' is '\(settings.listen)', not host:port."))
     }
+    LifetimeLock.hold(Handshake.ownStart)
     let local = Handshake(
       cluster: settings.cluster, process: settings.name, role: "node", incarnation: host.node.incarnation,
       formerIncarnations: host.node.formerIncarnations)

@@ -28,6 +28,8 @@ public enum Fault: Hashable, Sendable {
   case pause(Process)
   /// The links between two groups are cut both ways.
   case cut([Process], [Process])
+  /// A firewall rejects the connections between the leader of a shard, with one coordinator, and all others.
+  case firewall(around: ShardID, coordinator: Int)
   /// One way between two processes is cut.
   case cutOneWay(from: Process, to: Process)
   /// What is sent from one process to another waits until the end, and then arrives.
@@ -104,6 +106,8 @@ extension Fault: CustomStringConvertible {
     case .leave(let id): "stop \(Process.node(id)) in order"
     case .pause(let process): "pause \(process)"
     case .cut(let left, let right): "cut \(Self.names(left)) | \(Self.names(right))"
+    case .firewall(let shard, let number):
+      "reject between the leader of shard \(shard.rawValue) with \(Process.coordinator(number)), and all others"
     case .cutOneWay(let from, let to): "cut \(from) → \(to)"
     case .stall(let from, let to): "what \(from) sends to \(to) waits"
     case .detour(let from, let shard):

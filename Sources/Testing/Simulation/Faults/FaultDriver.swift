@@ -108,6 +108,9 @@ final class FaultDriver {
       guard isUp(process), !cluster.isPaused(process) else { return false }
       cluster.pause(process)
     case .cut(let left, let right): links.separate(left, right, position)
+    case .firewall(let shard, let number):
+      guard let leader = cluster.leaders(of: cluster.heir(of: shard)).first else { return false }
+      links.reject(around: [.node(leader), .coordinator(number)], position)
     case .cutOneWay(let from, let to): links.cut(.way(from, to), position)
     case .stall(let from, let to): links.stall(from: from, to: to, position)
     case .detour(let from, let shard):
@@ -161,7 +164,7 @@ final class FaultDriver {
     case .stall: links.release(position)
     case .detour: detours.removeValue(forKey: position)?.end()
     case .crashAsItVotes: cluster.watchers[position] = nil
-    case .cut, .cutOneWay, .flap: links.lift(position)
+    case .cut, .firewall, .cutOneWay, .flap: links.lift(position)
     case .unrest:
       cluster.watchers[position] = nil
       unrests.removeValue(forKey: position)?.end()

@@ -57,6 +57,15 @@ struct FaultMix {
     return [TimedFault(at: Span(nanoseconds: random.below(length.nanoseconds)), lasts: duration(of: .weather), fault)]
   }
 
+  /// In a third of the runs, firewalls cut off leaders while their leases last.
+  mutating func firewalls(for length: Span) -> [TimedFault] {
+    guard random.chance(1, in: 3) else { return [] }
+    return (0..<4).map { _ in
+      let fault = Fault.firewall(around: shard(), coordinator: random.index(options.coordinators))
+      return TimedFault(at: Span(nanoseconds: random.below(length.nanoseconds)), lasts: duration(of: .cut), fault)
+    }
+  }
+
   /// Faults between regions and in the others than the first, whose options are `regions`; of machines as far as nothing
   /// is lost for good with a region's only one.
   mutating func schedule(for length: Span, among regions: [SimulationOptions]) -> [TimedFault] {

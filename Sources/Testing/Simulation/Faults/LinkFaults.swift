@@ -25,6 +25,13 @@ final class LinkFaults {
     isolationOf[position] = isolation(left, right) ?? isolation(right, left)
   }
 
+  /// The same between these processes and all others, by a firewall that rejects.
+  func reject(around inside: [Process], _ position: Int) {
+    let all = cluster.nodeIDs.map { Process.node($0) } + (0..<cluster.options.coordinators).map { .coordinator($0) }
+    separate(inside, all.filter { !inside.contains($0) }, position)
+    cluster.rejectAcrossCuts()
+  }
+
   func stall(from: Process, to: Process, _ position: Int) {
     stalls[position] = (from, to)
     cluster.hold(from: from, to: to)

@@ -211,7 +211,7 @@ extension SimulatedCluster {
     onTurn?(id, effects)
     if trace.isKept { noteLeadership(of: machine) }
     if let failure = effects.failure { return failed(id, .end, failure) }
-    for (to, bytes) in effects.consensus { send(.consensus(from: id, to: to, bytes), from: id, to: to) }
+    for (to, bytes, _) in effects.consensus { send(.consensus(from: id, to: to, bytes), from: id, to: to) }
     if losesPower(machine, after: effects) { return }
     for (to, bytes) in effects.bulk { send(.bulk(from: id, to: to, bytes), from: id, to: to) }
     for (to, requests) in effects.requests {

@@ -53,7 +53,7 @@ extension SimulatedCluster {
   }
 
   private func showMessages(of effects: NodeEffects, from: NodeID) {
-    for (to, bytes) in effects.consensus {
+    for (to, bytes, _) in effects.consensus {
       guard let frame = try? ConsensusFrame(bytes) else { continue }
       for part in frame.parts {
         let message = SentMessage(from: from, to: to, part: part)

@@ -77,6 +77,19 @@ extension SimulatedCluster {
     }
   }
 
+  /// A firewall rejects across the present cuts: connections end at once, and living nodes seem to refuse new ones.
+  func rejectAcrossCuts() {
+    endCutConnections()
+    for observer in nodeIDs {
+      for peer in nodeIDs where !areLinked(.node(observer), .node(peer)) {
+        schedule(after: networkDelay()) { [unowned self] in
+          guard node(observer) != nil, !machine(observer).isPaused else { return }
+          onNode(observer) { $0.connectionFailed(to: peer, hasEnded: false, now: $1) }
+        }
+      }
+    }
+  }
+
   /// Opens every way, whatever cut it.
   public func heal() { links.liftAll() }
 
@@ -176,7 +189,7 @@ extension SimulatedCluster {
     guard machine.node == nil, machine.isPowered, machine.life == life, areLinked(.node(id), .node(observer)) else {
       return
     }
-    onNode(observer) { $0.processDied(leading: $0.leaderships(of: id), now: $1) }
+    onNode(observer) { $0.connectionFailed(to: id, hasEnded: true, now: $1) }
   }
 
   // MARK: Connections of coordinators

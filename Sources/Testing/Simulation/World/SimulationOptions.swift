@@ -60,7 +60,7 @@ public struct SimulationOptions: Sendable {
   /// Messages that take up to ``strayDelayMax``, of a million.
   public var straysPerMillion: UInt64 = 0
   public var strayDelayMax = Span.seconds(4)
-  /// Whether an address that refuses proves to other nodes that its process is dead, as it does on loopback.
+  /// Whether the kernel proves to other nodes that a process has ended, as it does on one machine.
   public var deathIsProven = false
   /// Clocks of machines show different times from the start.
   public var clocksDiffer = false
