@@ -1,12 +1,16 @@
 """Skips a test that needs a privilege. Each one is tried, because root may lack it and another user may have it."""
 
+import contextlib
+import ctypes
 import subprocess
 import sys
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
 NOBODY = ["setpriv", "--reuid=65534"]
+CLONE_NEWNET = 0x40000000
 
 
 def need(privilege: str, is_granted: bool) -> None:
@@ -19,6 +23,21 @@ def need(privilege: str, is_granted: bool) -> None:
 def can_run(*prefix: str) -> bool:
     """Whether a command runs behind this prefix."""
     return subprocess.run([*prefix, "true"], capture_output=True, timeout=60).returncode == 0
+
+
+@contextlib.contextmanager
+def network_namespace() -> Iterator[bool]:
+    """Moves this thread, and so all that it starts, to a new network namespace. Gives False without the privilege."""
+    libc = ctypes.CDLL(None)
+    with open("/proc/thread-self/ns/net") as before:
+        if libc.unshare(CLONE_NEWNET) != 0:
+            yield False
+            return
+        try:
+            subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+            yield True
+        finally:
+            assert libc.setns(before.fileno(), CLONE_NEWNET) == 0
 
 
 def run_in_user_namespace(test: pytest.Item, folder: Path) -> None:

@@ -1,6 +1,5 @@
 """TLS with real processes. They run in a network namespace of their own, so a capture sees only their traffic."""
 
-import ctypes
 import json
 import os
 import re
@@ -20,11 +19,10 @@ import boto3
 import pytest
 from botocore.config import Config
 from clusters import BINARY, ROOT, gantry, running_cluster
-from privileges import need, run_in_user_namespace
+from privileges import need, network_namespace, run_in_user_namespace
 from waiting import until
 
 MEMBER: str = "member.gantry.internal"
-CLONE_NEWNET: int = 0x40000000
 ETH_P_IP: int = 0x0800
 SO_RCVBUFFORCE: int = 33
 OUTSIDE: str = "192.0.2.1"
@@ -114,18 +112,10 @@ def started(folder: Path, topology: str) -> Iterator[Cluster]:
 
 @pytest.fixture(scope="module", autouse=True)
 def is_isolated() -> Iterator[bool]:
-    """Moves this thread, and so all that it starts, to a new network namespace. That takes a privilege."""
-    libc: ctypes.CDLL = ctypes.CDLL(None)
-    with open("/proc/thread-self/ns/net") as before:
-        if libc.unshare(CLONE_NEWNET) != 0:
-            yield False
-            return
-        try:
-            subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+    with network_namespace() as is_made:
+        if is_made:
             subprocess.run(["ip", "address", "add", OUTSIDE, "dev", "lo"], check=True)
-            yield True
-        finally:
-            assert libc.setns(before.fileno(), CLONE_NEWNET) == 0
+        yield is_made
 
 
 @pytest.fixture(scope="module")
