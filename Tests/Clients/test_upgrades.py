@@ -9,7 +9,7 @@ import signal
 import subprocess
 
 import pytest
-from clusters import BINARY, ROOT, gantry
+from clusters import BINARY, ROOT, attempt, gantry, refusal
 from patient_model.sequence import Sequence
 from patient_model.site import Site
 from releases import Release, key
@@ -188,3 +188,22 @@ def test_radiology_opens_whole_and_its_merges_become_right(tmp_path):
         today.check()
         sequence.go_on(40)
         today.check()
+
+
+def test_a_fault_that_the_earlier_release_ignores_is_not_reported_as_done(tmp_path):
+    earlier, today = Release(os.path.abspath(EARLIER), tmp_path), Release(BINARY, tmp_path)
+    if "--reject" in subprocess.check_output([earlier.binary, "cluster", "partition", "--help"], text=True):
+        pytest.fail("the earlier release knows these faults, so remove this test and `membersToConfirm`")
+    faults = [("partition", "--reject"), ("rate", "--mbit", "1"), ("loss", "--above-bytes", "1400")]
+    try:
+        earlier.up("bare")
+        for command, *flags in faults:
+            assert "another version" in refusal("cluster", command, "n1", "n2", *flags, "--data", today.data)
+        # Without a supervisor, the command itself records the fault and tells the nodes.
+        os.kill(json.loads((today.data / "cluster.json").read_text())["supervisor"]["pid"], signal.SIGKILL)
+        eventually(lambda: attempt("cluster", "heal", "--data", today.data).returncode, 0)
+        for command, *flags in faults:
+            assert "runs an earlier release" in refusal("cluster", command, "n1", "n2", *flags, "--data", today.data)
+            today.run("heal")
+    finally:
+        today.run("down", "--wipe")

@@ -60,6 +60,11 @@ struct DrillReadingTests {
       try fault("fault: delay, groups: [n1, others], delay: 20ms, jitter: 5ms")
         == DelayMessages(groups: groups, ms: 20, jitterMs: 5))
     #expect(try fault("fault: loss, groups: [n1, others], percent: 0.5") == DropMessages(groups: groups, percent: 0.5))
+    #expect(
+      try fault("fault: partition, groups: [n1, others], reject: true") == Partition(groups: groups, rejects: true))
+    #expect(try fault("fault: rate, groups: [n1, others], mbit: 0.5") == LimitRate(groups: groups, mbit: 0.5))
+    #expect(
+      try fault("fault: large-loss, groups: [n1, others]") == DropLargeMessages(groups: groups, aboveBytes: 1_400))
     #expect(try fault("fault: clock, offset: -30s") == ShiftClock(names: ["leader"], offsetMs: -30_000))
     #expect(try fault("fault: full-disk, target: follower") == FillDisk(names: ["follower"]))
     #expect(try fault("fault: slow-disk, target: n1, delay: 1s") == SlowDisk(names: ["n1"], ms: 1_000))

@@ -39,6 +39,12 @@ struct FaultObservationTests {
       (Isolate(from: ["n1"], to: ["n2"]), broken(.isolate(from: "n1", to: "n2"))),
       (DelayMessages(groups: groups, ms: 5, jitterMs: 0), broken(.impair(slow))),
       (DropMessages(groups: groups, percent: 1), broken(.impair(lossy))),
+      (Partition(groups: groups, rejects: true), broken(.partition(groups, rejects: true))),
+      (LimitRate(groups: groups, mbit: 2), broken(.impair(LinkImpairment(groups: groups, bitsPerSecond: 2_000_000)))),
+      (
+        DropLargeMessages(groups: groups, aboveBytes: 9),
+        broken(.impair(LinkImpairment(groups: groups, frameBytesMax: 9)))
+      ),
       (ShiftClock(names: ["n1"], offsetMs: -5), broken(.clock(["n1"], offsetMs: -5))),
       (FillDisk(names: ["n1"]), broken(.disks([DiskImpairment(name: "n1", isFull: true)]))),
       (SlowDisk(names: ["n1"], ms: 9), broken(.disks([DiskImpairment(name: "n1", syncDelayMs: 9)]))),
@@ -107,6 +113,7 @@ struct FaultObservationTests {
 
   @Test func aWeakerLinkFaultIsNotTheStrongerOne() {
     let groups = [["n1"], ["n2"]]
+    #expect(!isSeen(Partition(groups: groups, rejects: true), broken(.partition(groups))))
     let weak = broken(
       .impair(LinkImpairment(groups: groups, delay: LinkImpairment.Delay(ms: 5), lossPerMillion: 10_000)))
     #expect(

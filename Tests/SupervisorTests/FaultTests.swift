@@ -173,6 +173,31 @@ private func cluster(_ names: String...) -> ClusterDescription {
     #expect(throws: CommandError.self) { try FaultChange.clock("n9", offsetMs: 1, of: description) }
   }
 
+  @Test func rejectsAndLimitsAreRecordedAndMustBeConfirmed() throws {
+    let changes: [FaultChange] = [
+      try .partition(["n1", "n2"], rejects: true, of: description), try .rate(["n3", "c1"], mbit: 9, of: description),
+      try .loss(["n3", "c1"], aboveBytes: 1_400, of: description), try .rate(["n3", "c1"], mbit: 0.5, of: description),
+    ]
+    var faults = ClusterFaults()
+    for change in changes {
+      #expect(FaultChange(change.json) == change)
+      #expect(change.json["partition"] == nil && change.json["impair"] == nil, "0.4.0 would record a part of it")
+      faults.apply(change)
+    }
+    #expect(ClusterFaults(faults.json) == faults)
+    #expect(faults.text == "rejecting partition n1 | n2; n3 | c1: messages above 1400 bytes lost; n3 | c1: 0.5 Mbit/s")
+    faults.hosted = ["n1", "n2"]
+    #expect(faults.order(for: "n1") == #"{"faults":[{"peer":"n2","reject":true}]}"#)
+    #expect(faults.order(for: "c1").hasSuffix(#""frameBytesMax":1400,"bitsPerSecond":500000}]}"#))
+    #expect(["n1", "c1", "c2"].map(faults.membersToConfirm) == [["reject"], ["frameBytesMax", "bitsPerSecond"], []])
+    faults.apply(.partition([["n1"], ["n2"]]))
+    #expect(!faults.isRejected("n1", "n2"))
+    for mbit: Double in [0, -1, .nan, .infinity] {
+      #expect(throws: CommandError.self) { try FaultChange.rate(["n1", "n2"], mbit: mbit, of: description) }
+    }
+    #expect(throws: CommandError.self) { try FaultChange.loss(["n1", "n2"], aboveBytes: 0, of: description) }
+  }
+
   @Test func whatIsWrittenReadsBack() throws {
     let slow = LinkImpairment(groups: [["n1"], ["n2", "c1"]], delay: .init(ms: 5, jitterMs: 1))
     let lossy = LinkImpairment(groups: [["n1"], ["n2"]], lossPerMillion: 20_000)

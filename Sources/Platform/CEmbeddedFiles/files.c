@@ -57,6 +57,9 @@ const EmbeddedFile *const cluster_files = (const EmbeddedFile[]){
   BEGIN_FILE("drills/imaging-kill.yaml")
   #embed "../../../Cluster/drills/imaging-kill.yaml"
   END_FILE
+  BEGIN_FILE("drills/large-messages-lost.yaml")
+  #embed "../../../Cluster/drills/large-messages-lost.yaml"
+  END_FILE
   BEGIN_FILE("drills/leader-flap.yaml")
   #embed "../../../Cluster/drills/leader-flap.yaml"
   END_FILE
@@ -68,6 +71,9 @@ const EmbeddedFile *const cluster_files = (const EmbeddedFile[]){
   END_FILE
   BEGIN_FILE("drills/leader-pause.yaml")
   #embed "../../../Cluster/drills/leader-pause.yaml"
+  END_FILE
+  BEGIN_FILE("drills/leader-reject.yaml")
+  #embed "../../../Cluster/drills/leader-reject.yaml"
   END_FILE
   BEGIN_FILE("drills/leader-stop.yaml")
   #embed "../../../Cluster/drills/leader-stop.yaml"
@@ -86,6 +92,9 @@ const EmbeddedFile *const cluster_files = (const EmbeddedFile[]){
   END_FILE
   BEGIN_FILE("drills/minority-partition.yaml")
   #embed "../../../Cluster/drills/minority-partition.yaml"
+  END_FILE
+  BEGIN_FILE("drills/narrow-network.yaml")
+  #embed "../../../Cluster/drills/narrow-network.yaml"
   END_FILE
   BEGIN_FILE("drills/node-added.yaml")
   #embed "../../../Cluster/drills/node-added.yaml"

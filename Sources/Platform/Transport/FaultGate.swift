@@ -17,12 +17,12 @@ final class FaultGate {
   }
 
   func send(_ frame: [UInt8]) {
-    guard let delay = delay(.sending) else { return }
+    guard let delay = delay(of: frame, .sending) else { return }
     if delay == .zero, sending.isEmpty { link.enqueue(frame) } else { sending.push(frame, delay: delay) }
   }
 
   func arrive(_ frame: [UInt8]) {
-    guard let delay = delay(.receiving) else { return }
+    guard let delay = delay(of: frame, .receiving) else { return }
     if delay == .zero, receiving.isEmpty { link.deliverNow(frame) } else { receiving.push(frame, delay: delay) }
   }
 
@@ -32,8 +32,8 @@ final class FaultGate {
   }
 
   /// Nil where the frame is lost.
-  private func delay(_ direction: FaultTable.Direction) -> Span? {
-    switch table.verdict(peer, direction) {
+  private func delay(of frame: [UInt8], _ direction: FaultTable.Direction) -> Span? {
+    switch table.verdict(peer, direction, frameBytes: frame.count) {
     case .pass: .zero
     case .lose: nil
     case .delay(let span): span

@@ -10,12 +10,24 @@ public struct LinkFault: Hashable, Sendable {
   public var jitter: Span
   /// Nothing passes: frames vanish, signs of life stay away, new connections get no answer.
   public var isCut: Bool
+  /// Connections end at once, and new ones fail with ``LinkFailure/refusedAddress``. One direction is enough.
+  public var rejects: Bool
+  /// Longer frames are lost.
+  public var frameBytesMax: Int?
+  /// Limits sending only. All links of a process that have the same rate share it.
+  public var bitsPerSecond: Int?
 
-  public init(lossPerMillion: UInt64 = 0, delay: Span = .zero, jitter: Span = .zero, isCut: Bool = false) {
+  public init(
+    lossPerMillion: UInt64 = 0, delay: Span = .zero, jitter: Span = .zero, isCut: Bool = false, rejects: Bool = false,
+    frameBytesMax: Int? = nil, bitsPerSecond: Int? = nil
+  ) {
     self.lossPerMillion = lossPerMillion
     self.delay = delay
     self.jitter = jitter
     self.isCut = isCut
+    self.rejects = rejects
+    self.frameBytesMax = frameBytesMax
+    self.bitsPerSecond = bitsPerSecond
   }
 
   public static let cut = LinkFault(isCut: true)
@@ -25,7 +37,7 @@ public struct LinkFault: Hashable, Sendable {
 ///
 /// A process whose loops have links of their own calls each `NAME.LOOP`; a fault concerns the whole process.
 ///
-/// It never closes a connection: a peer that is cut off long enough is given up as silent, as on a real network.
+/// Only a reject closes a connection. A peer that is cut off long enough is given up as silent, as on a real network.
 public final class FaultTable {
   public enum Direction: Hashable, Sendable { case sending, receiving }
 
@@ -49,8 +61,13 @@ public final class FaultTable {
   private var faults: [Way: LinkFault] = [:]
   private var random: SeededRandom
   private var observers: [any FaultObserver] = []
+  let pacer: Pacer
 
-  public init(seed: UInt64) { random = SeededRandom(seed: seed) }
+  /// - Parameter pacer: the same for all tables of a process.
+  public init(seed: UInt64, pacer: Pacer = Pacer()) {
+    random = SeededRandom(seed: seed)
+    self.pacer = pacer
+  }
 
   /// Replaces the fault of one direction; nil heals it.
   public func set(_ fault: LinkFault?, peer: String, _ direction: Direction) {
@@ -88,9 +105,14 @@ public final class FaultTable {
   /// Whether a conversation is impossible: one direction is enough.
   func isCut(_ peer: String) -> Bool { isCut(peer, .sending) || isCut(peer, .receiving) }
 
-  func verdict(_ peer: String, _ direction: Direction) -> Verdict {
+  func rejects(_ peer: String) -> Bool {
+    fault(peer: peer, .sending)?.rejects == true || fault(peer: peer, .receiving)?.rejects == true
+  }
+
+  func verdict(_ peer: String, _ direction: Direction, frameBytes: Int = 0) -> Verdict {
     guard let fault = fault(peer: peer, direction) else { return .pass }
     if fault.isCut { return .lose }
+    if let bytesMax = fault.frameBytesMax, frameBytes > bytesMax { return .lose }
     if fault.lossPerMillion > 0, random.chance(fault.lossPerMillion, in: 1_000_000) { return .lose }
     let delay = delay(of: fault)
     return delay > .zero ? .delay(delay) : .pass

@@ -23,10 +23,8 @@ extension LinkHandler {
   private func open(_ opening: LinkSession.Opening) {
     switch opening {
     case .requested(let transportClass, let peer):
-      guard !isCutOff(peer) else { return leave() }
       decide(transportClass, peer)
     case .accepted(let peer):
-      guard !isCutOff(peer) else { return leave() }
       decide(exchange.transportClass, peer)
     case .refused(let status, let reason):
       finish(.refused(status: status, reason: reason))
@@ -36,14 +34,11 @@ extension LinkHandler {
     }
   }
 
-  /// Whether the peer, now known, cannot be talked to.
-  private func isCutOff(_ peer: Handshake) -> Bool {
+  private func decide(_ transportClass: TransportClass, _ peer: Handshake) {
     let name = FaultTable.peer(of: peer.process)
     faultName = name
-    return faults?.isCut(name) ?? false
-  }
-
-  private func decide(_ transportClass: TransportClass, _ peer: Handshake) {
+    if isRejected { return finish(.refusedAddress) }
+    if faults?.isCut(name) == true { return leave() }
     guard let owner else { return finish(.closedLocally) }
     switch owner.decide(self, transportClass, peer: peer) {
     case .accept(let delegate): goUp(transportClass, peer, delegate)

@@ -29,8 +29,8 @@ extension LinkHandler {
       var wrote = false
       repeat {
         wrote = false
-        while exchange.wantsWrite, context.channel.isWritable,
-          let bytes = try exchange.produce(bytesMax: TransportLimits.writeBytesMax)
+        while exchange.wantsWrite, context.channel.isWritable, let bytesMax = takeAllowedBytes(),
+          let bytes = try exchange.produce(bytesMax: bytesMax)
         {
           context.write(wrapOutboundOut(bytes), promise: nil)
           // TLS holds writes until a flush, and `isWritable` does not count them.
@@ -43,6 +43,21 @@ extension LinkHandler {
       finish(.malformed(error.reason))
     }
     reportDrained()
+  }
+
+  /// How many bytes of frames may go now. Nil while a link with a limited rate waits for its turn, which pumps again.
+  private func takeAllowedBytes() -> Int? {
+    guard let faults, let faultName, let rate = faults.fault(peer: faultName, .sending)?.bitsPerSecond, queuedBytes > 0
+    else { return TransportLimits.writeBytesMax }
+    let now = NIODeadline.now()
+    let turn = bookedTurn ?? faults.pacer.book(waitingBytes: queuedBytes, bitsPerSecond: rate, now: now)
+    guard now < turn.begin else {
+      bookedTurn = nil
+      return turn.bytes
+    }
+    if bookedTurn == nil { loop.assumeIsolated().scheduleTask(deadline: turn.begin) { [weak self] in self?.pump() } }
+    bookedTurn = turn
+    return nil
   }
 
   private func reportDrained() {

@@ -49,6 +49,8 @@ final class LinkHandler: ChannelInboundHandler {
   private var timer: Scheduled<Void>?
   var flushIsScheduled = false
   var isPumping = false
+  /// While the link waits because its rate is limited.
+  var bookedTurn: Pacer.Turn?
   private var hasBegun = false
   private var lostBehindCut: LinkFailure?
   var deliveredSinceTurn = false
@@ -207,10 +209,16 @@ final class LinkHandler: ChannelInboundHandler {
     guard let faults, let faultName else { return false }
     return faults.isCut(faultName, direction)
   }
+
+  var isRejected: Bool {
+    guard let faults, let faultName else { return false }
+    return faults.rejects(faultName)
+  }
 }
 
 extension LinkHandler: FaultObserver {
   func faultsChanged() {
+    if isRejected { return finish(isUp ? .closedByPeer : .refusedAddress) }
     if let lostBehindCut, !isCut(.receiving) { finish(lostBehindCut) }
     scheduleFlush()
   }

@@ -21,7 +21,8 @@ struct ClusterCommand: ParsableCommand {
         name: "Fault",
         subcommands: [
           KillCommand.self, StopCommand.self, StartCommand.self, PauseCommand.self, ResumeCommand.self,
-          PartitionCommand.self, IsolateCommand.self, DelayCommand.self, LossCommand.self, HealCommand.self,
+          PartitionCommand.self, IsolateCommand.self, DelayCommand.self, RateCommand.self, LossCommand.self,
+          HealCommand.self,
           ClockCommand.self, DiskCommand.self, ErrorsCommand.self, PauseReplicationCommand.self,
           ResumeReplicationCommand.self,
         ]),

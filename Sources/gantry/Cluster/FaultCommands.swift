@@ -47,11 +47,12 @@ struct PartitionCommand: AsyncParsableCommand {
       are signed for another region.
       Examples:
         gantry cluster partition n1 n2,n3
-        gantry cluster partition n1,c1 n2,n3,c2
+        gantry cluster partition n1,c1 n2,n3,c2 --reject
         gantry cluster partition us-east-1 eu-west-1
       """)
 
   @Argument(help: .groups) var groups: [String]
+  @Flag(help: "End connections at once and refuse new ones, as a firewall's reject does.") var reject = false
   @OptionGroup var options: RunningClusterOptions
 
   func validate() throws {
@@ -60,8 +61,8 @@ struct PartitionCommand: AsyncParsableCommand {
 
   func run() async throws {
     let command = FaultCommands(try options.folder())
-    let names = groups
-    try await options.report { () async throws(CommandError) in try await command.partition(names) }
+    let (names, rejects) = (groups, reject)
+    try await options.report { () async throws(CommandError) in try await command.partition(names, rejects: rejects) }
   }
 }
 
@@ -123,9 +124,32 @@ struct DelayCommand: AsyncParsableCommand {
   }
 }
 
+struct RateCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "rate", abstract: "Limits how fast processes send to other groups of processes.",
+    discussion: """
+      Each process sends at most this rate to all other groups together. Its connections share the rate fairly, as \
+      with TCP. The limit lasts until heal or down. Repeat the command with the same groups to replace it. Clients' \
+      connections and requests forwarded to another region are not limited.
+      Examples:
+        gantry cluster rate n1 n2 n3 c1 --mbit 100
+        gantry cluster rate us-east-1 eu-west-1 --mbit 0.5 --json
+      """)
+
+  @Argument(help: .groups) var groups: [String]
+  @Option(help: ArgumentHelp("Million bits a second that each process may send.", valueName: "n")) var mbit: Double
+  @OptionGroup var options: RunningClusterOptions
+
+  func run() async throws {
+    let command = FaultCommands(try options.folder())
+    let (names, rate) = (groups, mbit)
+    try await options.report { () async throws(CommandError) in try await command.rate(names, mbit: rate) }
+  }
+}
+
 struct LossCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "loss", abstract: "Drops a share of the messages between groups of processes.",
+    commandName: "loss", abstract: "Drops a share of the messages, or the large ones, between groups of processes.",
     discussion: """
       This drops whole messages: a request, a response or a batch of them. That is harsher than packet loss, which TCP \
       turns into a delay (see delay). The loss lasts until heal or down. Repeat the command with the same groups to \
@@ -134,16 +158,27 @@ struct LossCommand: AsyncParsableCommand {
       Examples:
         gantry cluster loss us-east-1 eu-west-1 --percent 2
         gantry cluster loss n1 n2,n3 --percent 0.5 --json
+        gantry cluster loss c1 n1 --above-bytes 1400
       """)
 
   @Argument(help: .groups) var groups: [String]
-  @Option(help: ArgumentHelp("Percentage of messages to drop, each way.", valueName: "p")) var percent: Double
+  @Option(help: ArgumentHelp("Percentage of messages to drop, each way.", valueName: "p")) var percent: Double?
+  @Option(help: ArgumentHelp("Drop every message that is longer, each way.", valueName: "n")) var aboveBytes: Int?
   @OptionGroup var options: RunningClusterOptions
+
+  func validate() throws {
+    guard (percent == nil) != (aboveBytes == nil) else {
+      throw ValidationError("Say either --percent or --above-bytes.")
+    }
+  }
 
   func run() async throws {
     let command = FaultCommands(try options.folder())
-    let (names, share) = (groups, percent)
-    try await options.report { () async throws(CommandError) in try await command.loss(names, percent: share) }
+    let (names, share, size) = (groups, percent ?? 0, aboveBytes)
+    try await options.report { () async throws(CommandError) in
+      if let size { return try await command.loss(names, aboveBytes: size) }
+      return try await command.loss(names, percent: share)
+    }
   }
 }
 
@@ -208,7 +243,7 @@ struct DiskCommand: AsyncParsableCommand {
 
 struct HealCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "heal", abstract: "Restores all links: ends partitions, one-way cuts, delays and losses.",
+    commandName: "heal", abstract: "Restores all links: ends partitions, one-way cuts, delays, rates and losses.",
     discussion: """
       Clock faults, disk faults and the topology's own link settings stay in effect.
       Example: gantry cluster heal

@@ -46,6 +46,10 @@ DRILLS: dict[str, Expected] = {
     # The loss of 1 % of the messages harms no client, and should wake nobody.
     "lossy-network": Expected(set()),
     "slow-network": Expected({"RequestsSlow"}),
+    # Each reject lasts about as long as the alerts wait.
+    "leader-reject": Expected(set(), may=CUT_OFF | ELECTIONS | {"RequestsSlow", "RequestsFailing"}),
+    "narrow-network": Expected(set(), may={"RequestsSlow"}),
+    "large-messages-lost": Expected(set(), may={"RequestsSlow"}),
     "full-disk": Expected({"DiskFull", "ReplicaBehind"}),
     # Requests are slow only until the leaders have left the bad node.
     "slow-disk": Expected({"DiskSlow"}, may={"RequestsSlow"}),

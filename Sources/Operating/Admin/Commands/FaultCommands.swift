@@ -4,7 +4,7 @@ public import OS
 internal import Supervisor
 public import Topology
 
-/// `gantry cluster partition|isolate|delay|loss|heal|clock|disk`: records what is wrong, then tells the processes.
+/// `gantry cluster partition|isolate|delay|rate|loss|heal|clock|disk`: records what is wrong, then tells the processes.
 public struct FaultCommands: Sendable {
   let folder: DataFolder
 
@@ -15,9 +15,11 @@ public struct FaultCommands: Sendable {
     public var json: String
   }
 
-  /// - Parameter groups: names with commas, or a region's; nothing passes between two groups.
-  public func partition(_ groups: [String]) async throws(CommandError) -> Report {
-    try await change(try FaultChange.partition(groups, of: try ClusterDescription.ofRunning(folder)))
+  /// - Parameters:
+  ///   - groups: names with commas, or a region's; nothing passes between two groups.
+  ///   - rejects: connections end at once, and new ones are refused.
+  public func partition(_ groups: [String], rejects: Bool = false) async throws(CommandError) -> Report {
+    try await change(try FaultChange.partition(groups, rejects: rejects, of: try ClusterDescription.ofRunning(folder)))
   }
 
   /// What `from` sends does not reach `to` any more; each is names with commas, or a region's.
@@ -41,6 +43,16 @@ public struct FaultCommands: Sendable {
     try await change(try FaultChange.loss(groups, percent: percent, of: try ClusterDescription.ofRunning(folder)))
   }
 
+  /// Messages between two of the groups get lost if they are longer than `aboveBytes`.
+  public func loss(_ groups: [String], aboveBytes: Int) async throws(CommandError) -> Report {
+    try await change(try FaultChange.loss(groups, aboveBytes: aboveBytes, of: try ClusterDescription.ofRunning(folder)))
+  }
+
+  /// Each process sends at most `mbit` million bits a second to the other groups together.
+  public func rate(_ groups: [String], mbit: Double) async throws(CommandError) -> Report {
+    try await change(try FaultChange.rate(groups, mbit: mbit, of: try ClusterDescription.ofRunning(folder)))
+  }
+
   /// Sets the wall clocks of processes off; zero: they are right again.
   ///
   /// - Parameter names: with commas, or a region's.
@@ -58,7 +70,7 @@ public struct FaultCommands: Sendable {
     return try await change(try FaultChange.disk(names, isFull: isFull, syncDelayMs: syncDelayMs, of: cluster))
   }
 
-  /// Ends every cut, delay and loss that a command made. What the topology says of links stays, and so do clocks and disks.
+  /// Ends every cut, delay, rate and loss that a command made. What the topology says of links stays, and so do clocks and disks.
   public func heal() async throws(CommandError) -> Report {
     _ = try ClusterDescription.ofRunning(folder)
     return try await change(.heal)

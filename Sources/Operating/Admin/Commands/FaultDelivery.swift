@@ -61,7 +61,12 @@ struct FaultDelivery: Sendable {
     do {
       let response = try await http.post("/faults", body: body, to: endpoint, timeoutMs: Self.askTimeoutMs)
       switch response.status {
-      case 200: return nil
+      case 200:
+        let known = String(decoding: response.body, as: UTF8.self).split(whereSeparator: \.isWhitespace)
+        if faults.membersToConfirm(by: process.name).allSatisfy({ known.contains($0[...]) }) { return nil }
+        throw CommandError(
+          "\(process.name) runs an earlier release, which ignores rejects, rates and the loss of large messages. "
+            + "Upgrade it, or end the fault on the other processes with: \(folder.command("heal"))")
       case 404:
         throw CommandError(
           "\(process.name) was started without --enable-faults; restart it with: "

@@ -73,17 +73,24 @@ public struct ClusterCondition: Sendable, Equatable {
     faults.cuts(of: from).contains { $0.peer == to && $0.sending }
   }
 
+  /// Whether connections between two processes are ended and refused.
+  public func isRejected(from: String, to: String) -> Bool { faults.isRejected(from, to) }
+
+  /// What commands do to the messages on this way. Nil if they do nothing.
+  package func impairment(from: String, to: String) -> LinkImpairment.Way? {
+    faults.impairments.sending(from: from).first { $0.peer == to }
+  }
+
   /// Whether a command made messages on this way slower by exactly that much.
   public func isDelayed(from: String, to: String, ms: Int, jitterMs: Int) -> Bool {
     let delay: LinkImpairment.Delay = LinkImpairment.Delay(ms: ms, jitterMs: jitterMs)
-    return ms + jitterMs > 0 && faults.impairments.sending(from: from).contains { $0.peer == to && $0.delay == delay }
+    return ms + jitterMs > 0 && impairment(from: from, to: to)?.delay == delay
   }
 
   /// Whether a command lets exactly that share of the messages on this way get lost.
   public func isLossy(from: String, to: String, percent: Double) -> Bool {
     let perMillion: Int = Int((percent * 10_000).rounded())
-    return perMillion > 0
-      && faults.impairments.sending(from: from).contains { $0.peer == to && $0.lossPerMillion == perMillion }
+    return perMillion > 0 && impairment(from: from, to: to)?.lossPerMillion == perMillion
   }
 
   /// By how much a wall clock is off.

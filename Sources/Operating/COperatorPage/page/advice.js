@@ -101,9 +101,14 @@ function* ofLinks(reading) {
       heal,
     );
   }
-  for (const { groups, delayMs, lossPerMillion } of faults.impairments) {
-    const what =
-      delayMs === null ? `lose ${lossPerMillion / 1e4} % of their messages` : `delay messages by ${span(delayMs)}`;
+  for (const problem of reading.status.problems.filter((text) => text.includes("only through another node"))) {
+    yield finding(`${problem}.`, "Requests go around the link, but replicas behind it may fall behind.", status(reading));
+  }
+  for (const { groups, delayMs, lossPerMillion, frameBytesMax, bitsPerSecond } of faults.impairments) {
+    let what = `lose ${lossPerMillion / 1e4} % of their messages`;
+    if (delayMs !== null) what = `delay messages by ${span(delayMs)}`;
+    if (frameBytesMax) what = `lose messages above ${frameBytesMax} bytes`;
+    if (bitsPerSecond) what = `carry ${bitsPerSecond / 1e6} Mbit/s from each process`;
     yield finding(`The links between ${groups.map(name).join(" and ")} ${what}.`, "This fault was injected.", heal);
   }
 }

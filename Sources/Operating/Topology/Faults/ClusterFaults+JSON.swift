@@ -5,6 +5,7 @@ extension ClusterFaults {
   package var json: JSONValue {
     .members([
       "partition": .array(partition.map { .array($0.map { .text($0) }) }),
+      "partitionRejects": .bool(partitionRejects),
       "isolated": .array(isolated.map { .members(["from": .text($0.from), "to": .text($0.to)]) }),
       "impairments": .array(impairments.map(\.json)),
       "clocks": .array(clocks.map { .members(["name": .text($0.name), "offsetMs": .integer($0.offsetMs)]) }),
@@ -25,24 +26,33 @@ extension ClusterFaults {
     else { return nil }
     (self.partition, self.isolated, self.clocks, self.disks) = (partition, isolated, clocks, disks)
     (self.impairments, self.links, self.pauses) = (impairments, links, pauses)
+    partitionRejects = json["partitionRejects"]?.bool ?? false
   }
 
-  /// All that one process has to know: the body of its `POST /faults`, which replaces what it knew.
-  package func order(for name: String) -> String {
+  private func linkOrders(for name: String) -> [JSONValue] {
     let cuts = cuts(of: name).filter { !isFirewalled(name, $0.peer) }
     var orders = cuts.map { cut -> JSONValue in
+      if isRejected(name, cut.peer) { return .members(["peer": .text(cut.peer), "reject": .bool(true)]) }
       let direction = cut.sending ? (cut.receiving ? "both" : "sending") : "receiving"
       return .members(["peer": .text(cut.peer), "direction": .text(direction), "cut": .bool(true)])
     }
     for way in (links + impairments).sending(from: name)
     where !cuts.contains(where: { $0.peer == way.peer && $0.sending }) {
-      orders.append(
-        .members([
-          "peer": .text(way.peer), "direction": .text("sending"), "delayMs": .integer(way.delay.ms),
-          "jitterMs": .integer(way.delay.jitterMs), "lossPerMillion": .integer(way.lossPerMillion),
-        ]))
+      orders.append(way.order)
     }
-    var body: [JSONValue.Member] = [.init(name: Array("faults".utf8), value: .array(orders))]
+    return orders
+  }
+
+  /// The members of a process's order that 0.4.0 accepts but ignores. A process that obeys them names them in its answer.
+  package func membersToConfirm(by name: String) -> [String] {
+    let orders = linkOrders(for: name)
+    return ["reject", "frameBytesMax", "bitsPerSecond"].filter { member in orders.contains { $0.member(member) != nil }
+    }
+  }
+
+  /// All that one process has to know: the body of its `POST /faults`, which replaces what it knew.
+  package func order(for name: String) -> String {
+    var body: [JSONValue.Member] = [.init(name: Array("faults".utf8), value: .array(linkOrders(for: name)))]
     if let clock = clocks.first(where: { $0.name == name }) {
       body.append(.init(name: Array("clockOffsetMs".utf8), value: .integer(clock.offsetMs)))
     }
@@ -60,11 +70,23 @@ extension ClusterFaults {
   package func concern(_ name: String) -> Bool { order(for: name) != ClusterFaults().order(for: name) }
 }
 
+extension LinkImpairment.Way {
+  fileprivate var order: JSONValue {
+    JSONValue(fields: [
+      "peer": .text(peer), "direction": .text("sending"), "delayMs": .integer(delay.ms),
+      "jitterMs": .integer(delay.jitterMs), "lossPerMillion": .integer(lossPerMillion),
+      "frameBytesMax": frameBytesMax.map { JSONValue.integer($0) },
+      "bitsPerSecond": bitsPerSecond.map { JSONValue.integer($0) },
+    ])
+  }
+}
+
 extension LinkImpairment {
   var json: JSONValue {
     .members([
       "groups": .array(groups.map { .array($0.map { .text($0) }) }), "delayMs": .integer(delay?.ms),
       "jitterMs": .integer(delay?.jitterMs), "lossPerMillion": .integer(lossPerMillion),
+      "frameBytesMax": .integer(frameBytesMax), "bitsPerSecond": .integer(bitsPerSecond),
     ])
   }
 
@@ -73,7 +95,9 @@ extension LinkImpairment {
       groups.allSatisfy({ !$0.isEmpty })
     else { return nil }
     let delay = json["delayMs"]?.integer.map { Delay(ms: $0, jitterMs: json["jitterMs"]?.integer ?? 0) }
-    self.init(groups: groups, delay: delay, lossPerMillion: json["lossPerMillion"]?.integer)
+    self.init(
+      groups: groups, delay: delay, lossPerMillion: json["lossPerMillion"]?.integer,
+      frameBytesMax: json["frameBytesMax"]?.integer, bitsPerSecond: json["bitsPerSecond"]?.integer)
   }
 
   /// Nil where one of them is none; an absent list is empty.

@@ -20,6 +20,8 @@ package struct ClusterFaults: Equatable, Sendable {
 
   /// Nothing passes between the groups; a process in none of them keeps all its links. Empty: no partition.
   var partition: [[String]] = []
+  /// The partition ends and refuses connections, instead of dropping what they carry.
+  var partitionRejects = false
   /// What `from` sends does not reach `to`.
   var isolated: [OneWay] = []
   /// Slow and lossy links, as commands made them.
@@ -46,16 +48,18 @@ package struct ClusterFaults: Equatable, Sendable {
   package var isEmpty: Bool { areLinksWhole && clocks.isEmpty && pauses.isEmpty && disks.isEmpty }
   package var areLinksWhole: Bool { partition.isEmpty && isolated.isEmpty && impairments.isEmpty }
 
-  /// A partition replaces the former one, a delay or loss the former one of the same groups; all else comes on top.
+  /// A partition replaces the former one, an impairment the like one of the same groups; all else comes on top.
   package mutating func apply(_ change: FaultChange) {
     switch change {
-    case .partition(let groups): partition = groups
+    case .partition(let groups, let rejects):
+      partition = groups
+      partitionRejects = rejects
     case .isolate(let from, let to):
       let cut = OneWay(from: from, to: to)
       if !isolated.contains(cut) { isolated.append(cut) }
     case .impair(let impairment):
       impairments.removeAll { former in
-        former.groups == impairment.groups && (former.delay == nil) == (impairment.delay == nil)
+        former.groups == impairment.groups && former.subjects == impairment.subjects
       }
       impairments.append(impairment)
     case .clock(let names, let offsetMs):
@@ -69,7 +73,9 @@ package struct ClusterFaults: Equatable, Sendable {
     case .disks(let changed):
       disks.removeAll { former in changed.contains { $0.name == former.name } }
       disks += changed.filter { !$0.isWhole }
-    case .heal: (partition, isolated, impairments) = ([], [], [])
+    case .heal:
+      (partition, isolated, impairments) = ([], [], [])
+      partitionRejects = false
     }
   }
 
@@ -96,11 +102,18 @@ package struct ClusterFaults: Equatable, Sendable {
     return cuts
   }
 
+  /// Whether connections between two processes are ended and refused.
+  package func isRejected(_ one: String, _ other: String) -> Bool {
+    guard partitionRejects, let group = partition.first(where: { $0.contains(one) }) else { return false }
+    return !group.contains(other) && partition.contains { $0.contains(other) }
+  }
+
   /// For people; empty where no command changed anything.
   package var text: String {
     var parts: [String] = []
     if !partition.isEmpty {
-      parts.append("partition " + partition.map { $0.joined(separator: ",") }.joined(separator: " | "))
+      let kind = partitionRejects ? "rejecting partition " : "partition "
+      parts.append(kind + partition.map { $0.joined(separator: ",") }.joined(separator: " | "))
     }
     parts += isolated.map { "nothing from \($0.from) reaches \($0.to)" }
     parts += impairments.map(\.text)
@@ -113,10 +126,10 @@ package struct ClusterFaults: Equatable, Sendable {
   /// Whether firewalls cut the link between two processes, which then are not told of the cut.
   ///
   /// A firewall cannot cut one way of a TCP connection, nor tell the coordinators of this machine apart. The processes
-  /// make such cuts themselves.
+  /// make such cuts themselves, and also rejects.
   package func isFirewalled(_ one: String, _ other: String) -> Bool {
     guard hosted.contains(one) else { return hosted.contains(other) && isFirewalled(other, one) }
-    let cut: [String] = cuts(of: one).filter { $0.sending && $0.receiving }.map(\.peer)
+    let cut: [String] = cuts(of: one).filter { $0.sending && $0.receiving && !isRejected(one, $0.peer) }.map(\.peer)
     return (hosted.contains(other) ? [other] : unhosted).allSatisfy(cut.contains)
   }
 }

@@ -26,7 +26,7 @@ extension FaultChange {
   package func exception(in cluster: ClusterDescription) -> String? {
     let names: [String]
     switch self {
-    case .partition(let groups): names = groups.flatMap { $0 }
+    case .partition(let groups, _): names = groups.flatMap { $0 }
     case .isolate(let from, let to): names = [from, to]
     default: return nil
     }

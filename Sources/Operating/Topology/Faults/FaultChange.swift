@@ -3,9 +3,9 @@ package import OS
 
 /// What a command changes about the links, the clocks, or what goes between regions.
 package enum FaultChange: Equatable, Sendable {
-  case partition([[String]])
+  case partition([[String]], rejects: Bool = false)
   case isolate(from: String, to: String)
-  /// With a delay or a loss, not both.
+  /// With one setting.
   case impair(LinkImpairment)
   /// Zero: they are right again.
   case clock([String], offsetMs: Int)
@@ -18,8 +18,10 @@ package enum FaultChange: Equatable, Sendable {
   case heal
 
   /// - Parameter words: groups of names with commas.
-  package static func partition(_ words: [String], of cluster: ClusterDescription) throws(CommandError) -> FaultChange {
-    .partition(try cluster.groups(words, of: "a partition", isCut: true))
+  package static func partition(
+    _ words: [String], rejects: Bool = false, of cluster: ClusterDescription
+  ) throws(CommandError) -> FaultChange {
+    .partition(try cluster.groups(words, of: "a partition", isCut: !rejects), rejects: rejects)
   }
 
   /// One for each link, at least one.
@@ -56,6 +58,28 @@ package enum FaultChange: Equatable, Sendable {
     let groups = try cluster.groups(words, of: "a loss")
     guard (0...100).contains(percent) else { throw CommandError("a loss is 0 to 100 percent", exitCode: 2) }
     return .impair(LinkImpairment(groups: groups, lossPerMillion: Int((percent * 10_000).rounded())))
+  }
+
+  package static func loss(
+    _ words: [String], aboveBytes: Int, of cluster: ClusterDescription
+  ) throws(CommandError) -> FaultChange {
+    let groups = try cluster.groups(words, of: "a loss")
+    let range = LinkImpairment.frameBytesRange
+    guard range.contains(aboveBytes) else {
+      throw CommandError("the size of a message is \(range.lowerBound) to \(range.upperBound) bytes", exitCode: 2)
+    }
+    return .impair(LinkImpairment(groups: groups, frameBytesMax: aboveBytes))
+  }
+
+  package static func rate(
+    _ words: [String], mbit: Double, of cluster: ClusterDescription
+  ) throws(CommandError) -> FaultChange {
+    let groups = try cluster.groups(words, of: "a rate")
+    let range = LinkImpairment.mbitRange
+    guard range.contains(mbit) else {
+      throw CommandError("a rate is \(range.lowerBound) to \(Int(range.upperBound)) Mbit/s", exitCode: 2)
+    }
+    return .impair(LinkImpairment(groups: groups, bitsPerSecond: LinkImpairment.bitsPerSecond(mbit: mbit)))
   }
 
   /// - Parameter word: names with commas.
@@ -141,10 +165,14 @@ extension ClusterDescription {
 }
 
 extension FaultChange {
+  /// `reject` and `limit` have names of their own, so that a supervisor of 0.4.0 refuses them instead of recording a part.
   package var json: JSONValue {
     switch self {
-    case .partition(let groups): .members(["partition": .array(groups.map { .array($0.map { .text($0) }) })])
+    case .partition(let groups, let rejects):
+      .members([rejects ? "reject" : "partition": .array(groups.map { .array($0.map { .text($0) }) })])
     case .isolate(let from, let to): .members(["isolate": .members(["from": .text(from), "to": .text(to)])])
+    case .impair(let impairment) where impairment.frameBytesMax != nil || impairment.bitsPerSecond != nil:
+      .members(["limit": impairment.json])
     case .impair(let impairment): .members(["impair": impairment.json])
     case .clock(let names, let offsetMs):
       .members(["clock": .array(names.map { .text($0) }), "offsetMs": .integer(offsetMs)])
@@ -156,11 +184,11 @@ extension FaultChange {
   }
 
   package init?(_ json: JSONValue) {
-    if let groups = json["partition"]?.elements {
-      self = .partition(groups.map { $0.elements?.compactMap(\.text) ?? [] })
+    if let groups = (json["partition"] ?? json["reject"])?.elements {
+      self = .partition(groups.map { $0.elements?.compactMap(\.text) ?? [] }, rejects: json["reject"] != nil)
     } else if let from = json["isolate"]?["from"]?.text, let to = json["isolate"]?["to"]?.text {
       self = .isolate(from: from, to: to)
-    } else if let impairment = json["impair"].flatMap(LinkImpairment.init) {
+    } else if let impairment = (json["impair"] ?? json["limit"]).flatMap(LinkImpairment.init) {
       self = .impair(impairment)
     } else if let names = json["clock"]?.elements, let offsetMs = json["offsetMs"]?.integer {
       self = .clock(names.compactMap(\.text), offsetMs: offsetMs)

@@ -9,6 +9,7 @@ import Transport
 
 /// What becomes of one peer's links: `{"peer": "n2", "direction": "both", "cut": true, "delayMs": 0, "jitterMs": 0,
 /// "lossPerMillion": 0}`; direction `sending`, `receiving` or `both`. All of a peer's members at zero heal it.
+/// `"reject": true` makes the cut a reject. `frameBytesMax` and `bitsPerSecond` are absent where there is no limit.
 struct FaultOrder: Sendable {
   let peer: String
   let directions: [FaultTable.Direction]
@@ -33,13 +34,18 @@ struct FaultOrder: Sendable {
     guard [delayMs, jitterMs].allSatisfy((0...Self.delayMsMax).contains), (0...1_000_000).contains(loss) else {
       throw ProcessFailure("'delayMs' and 'jitterMs' are 0 to \(Self.delayMsMax), 'lossPerMillion' 0 to 1000000.")
     }
-    let isWhole = !isCut && delayMs == 0 && jitterMs == 0 && loss == 0
-    fault =
-      isWhole
-      ? nil
-      : LinkFault(
-        lossPerMillion: UInt64(loss), delay: .milliseconds(UInt64(delayMs)), jitter: .milliseconds(UInt64(jitterMs)),
-        isCut: isCut)
+    let rejects = json["reject"]?.bool ?? false
+    let wanted = LinkFault(
+      lossPerMillion: UInt64(loss), delay: .milliseconds(UInt64(delayMs)), jitter: .milliseconds(UInt64(jitterMs)),
+      isCut: isCut && !rejects, rejects: rejects, frameBytesMax: try Self.limit("frameBytesMax", in: json),
+      bitsPerSecond: try Self.limit("bitsPerSecond", in: json))
+    fault = wanted == LinkFault() ? nil : wanted
+  }
+
+  private static func limit(_ name: String, in json: JSONValue) throws -> Int? {
+    guard let value = json.member(name) else { return nil }
+    guard let limit = value.integer, limit > 0 else { throw ProcessFailure("'\(name)' is a whole number above 0.") }
+    return limit
   }
 }
 
@@ -145,6 +151,7 @@ private struct DiskOrder: Sendable {
 struct ProcessFaults: Sendable {
   let disk = DiskFaults()
   let clockOffset = ClockOffset()
+  private let pacer = Pacer()
   private var tables: [NIOLoopBound<FaultTable>] = []
   /// In force before the first link.
   let initial: FaultOrders?
@@ -162,13 +169,13 @@ struct ProcessFaults: Sendable {
 
   /// Makes the table of one loop. On that loop.
   mutating func makeTable(on loop: any EventLoop) -> FaultTable {
-    let table = FaultTable(seed: UInt64.random(in: .min ... .max))
+    let table = FaultTable(seed: UInt64.random(in: .min ... .max), pacer: pacer)
     initial?.apply(to: table)
     tables.append(NIOLoopBound(table, eventLoop: loop))
     return table
   }
 
-  /// `POST /faults`; answered when every loop obeys.
+  /// `POST /faults`; answered when every loop obeys. The answer names the members of orders that 0.4.0 ignores.
   ///
   /// - Parameter last: called after that, on the loop of the last table.
   func route(last: @escaping @Sendable (FaultOrders) -> Void = { _ in }) -> AdminServer.Route {
@@ -179,7 +186,7 @@ struct ProcessFaults: Sendable {
         orders.apply(to: disk)
         Self.apply(orders, to: tables[...]) {
           last(orders)
-          completion(.text("done\n"))
+          completion(.text("done; knows reject frameBytesMax bitsPerSecond\n"))
         }
       } catch {
         completion(.text("\(error)\n", status: 400))

@@ -47,7 +47,7 @@ extension GroupFault {
   static var groupsKey: SettingKey {
     SettingKey(
       "groups", .texts("targets; others: everybody else"), default: "[]",
-      "For partition, delay and loss: the fault affects messages between these groups.")
+      "For partition, delay, rate, loss and large-loss: the fault affects messages between these groups.")
   }
 
   /// The groups as the cluster commands take them.

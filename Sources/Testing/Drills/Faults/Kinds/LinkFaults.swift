@@ -7,15 +7,27 @@ internal import Topology
 /// Nothing passes between the groups.
 struct Partition: GroupFault {
   static let name = "partition"
-  static let keys = [groupsKey]
+  static let keys = [
+    groupsKey,
+    SettingKey("reject", .flag, default: "false", "For partition: connections end at once, and new ones are refused."),
+  ]
   var groups: [[String]]
+  var rejects = false
 
-  static func read(_ step: SettingsSection) throws(SettingsError) -> Self { Self(groups: try step.groups()) }
+  static func read(_ step: SettingsSection) throws(SettingsError) -> Self {
+    Self(groups: try step.groups(), rejects: try step.flag("reject"))
+  }
 
-  var text: String { "partition \(groupList)" }
-  var cutsLinks: Bool { true }
-  func apply(to cluster: DrilledCluster) async throws { try await cluster.change { [try .partition(words, of: $0)] } }
-  func absence(in seen: ClusterObservation) -> String? { firstLink(that: "arrives", unless: seen.cluster.isCut) }
+  var text: String { "\(rejects ? "rejecting " : "")partition \(groupList)" }
+  var cutsLinks: Bool { !rejects }
+  func apply(to cluster: DrilledCluster) async throws {
+    try await cluster.change { [try .partition(words, rejects: rejects, of: $0)] }
+  }
+
+  func absence(in seen: ClusterObservation) -> String? {
+    if rejects { return firstLink(that: "is not rejected", unless: seen.cluster.isRejected) }
+    return firstLink(that: "arrives", unless: seen.cluster.isCut)
+  }
 }
 
 /// Cuts links in one direction.
@@ -102,6 +114,62 @@ struct DropMessages: GroupFault {
 
   func absence(in seen: ClusterObservation) -> String? {
     firstLink(that: "is not dropped at the requested rate") { seen.cluster.isLossy(from: $0, to: $1, percent: percent) }
+  }
+}
+
+/// Messages between the groups get lost if they are long, each way.
+struct DropLargeMessages: GroupFault {
+  static let name = "large-loss"
+  static let keys = [
+    groupsKey,
+    SettingKey(
+      "above_bytes", .integer(unit: "bytes", LinkImpairment.frameBytesRange), default: "1400",
+      "For large-loss: longer messages are dropped."),
+  ]
+  var groups: [[String]]
+  var aboveBytes: Int
+
+  static func read(_ step: SettingsSection) throws(SettingsError) -> Self {
+    Self(groups: try step.groups(), aboveBytes: try step.integer("above_bytes"))
+  }
+
+  var text: String { "messages above \(aboveBytes) bytes lost between \(groupList)" }
+  func apply(to cluster: DrilledCluster) async throws {
+    try await cluster.change { [try .loss(words, aboveBytes: aboveBytes, of: $0)] }
+  }
+
+  func absence(in seen: ClusterObservation) -> String? {
+    firstLink(that: "is not dropped above the requested size") {
+      seen.cluster.impairment(from: $0, to: $1)?.frameBytesMax == aboveBytes
+    }
+  }
+}
+
+/// Each process sends at most so fast to the other groups together.
+struct LimitRate: GroupFault {
+  static let name = "rate"
+  static let keys = [
+    groupsKey,
+    SettingKey(
+      "mbit", .decimal(unit: "Mbit/s", LinkImpairment.mbitRange), default: "10",
+      "For rate: what each process may send to the other groups together."),
+  ]
+  var groups: [[String]]
+  var mbit: Double
+
+  static func read(_ step: SettingsSection) throws(SettingsError) -> Self {
+    Self(groups: try step.groups(), mbit: try step.decimal("mbit"))
+  }
+
+  var text: String { "\(Decimals.shortest(mbit, 3)) Mbit/s between \(groupList)" }
+  func apply(to cluster: DrilledCluster) async throws {
+    try await cluster.change { [try .rate(words, mbit: mbit, of: $0)] }
+  }
+
+  func absence(in seen: ClusterObservation) -> String? {
+    firstLink(that: "does not have the requested rate") {
+      seen.cluster.impairment(from: $0, to: $1)?.bitsPerSecond == LinkImpairment.bitsPerSecond(mbit: mbit)
+    }
   }
 }
 
