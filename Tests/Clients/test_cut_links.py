@@ -57,7 +57,7 @@ def test_a_coordinator_serves_while_it_reaches_one_node(tmp_path):
 
         cluster.text("cluster", "kill", "c1")
         cluster.text("cluster", "start", "c1")
-        until(lambda: "is healthy" in status())
+        until(status, accepts=lambda text: "c1 reaches n2 only through" in text and "not ready" not in text)
         assert client.scan(TableName="cut", ConsistentRead=True)["Count"] == 60
         records = []
         for shard in streams.describe_stream(StreamArn=stream)["StreamDescription"]["Shards"]:
@@ -69,3 +69,21 @@ def test_a_coordinator_serves_while_it_reaches_one_node(tmp_path):
         until(lambda: "c1 is not ready" in status())
         cluster.text("cluster", "heal")
         until(status, accepts=lambda text: "is healthy" in text and "another node" not in text)
+
+
+@pytest.mark.long
+def test_a_link_that_loses_large_messages_is_avoided_and_reported(tmp_path):
+    with running_cluster(tmp_path, TOPOLOGY) as cluster:
+        client = connect(cluster)
+        client.create_table(
+            TableName="cut", BillingMode="PAY_PER_REQUEST", KeySchema=[{"AttributeName": "k", "KeyType": "HASH"}],
+            AttributeDefinitions=[{"AttributeName": "k", "AttributeType": "S"}])
+        until(lambda: {shard["leader"] for shard in cluster.run("cluster", "status")["shards"]} == {"n1", "n2", "n3"})
+        cluster.text("cluster", "loss", "c1", "n2", "--above-bytes", 1400)
+        for number in range(60):
+            client.put_item(TableName="cut", Item={"k": {"S": str(number)}, "v": {"S": "x" * 4000}})
+        problem = "c1 reaches n2 only through another node (check the network between them)"
+        until(lambda: problem in cluster.run("cluster", "status")["problems"])
+        assert cluster.attempt("cluster", "status", "--expect-healthy").returncode == 99
+        cluster.text("cluster", "heal")
+        until(lambda: cluster.run("cluster", "status")["healthy"])

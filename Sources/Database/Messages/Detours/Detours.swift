@@ -3,6 +3,8 @@
 /// A doubted peer is pinged in rounds. If it stays silent for a round, it is also pinged through other nodes, and the first
 /// one that brings an answer becomes its relay. So a dead peer gets no detour. Rounds are counted instead of time: a process
 /// that was paused must not find all its peers silent.
+///
+/// A link may pass small packets and lose large ones. So a direct ping is large, and only its answer proves the link.
 public struct Detours<Peer: Equatable> {
   public struct Ping {
     public let request: Request
@@ -14,6 +16,8 @@ public struct Detours<Peer: Equatable> {
 
   private struct Watch {
     let peer: Peer
+    /// The round in which a direct ping was last answered, or else the doubt began.
+    var provenRound: Int
     /// Something came directly in this round. The first round may be short, and counts as heard.
     var isHeard = true
     /// Rounds in a row.
@@ -34,6 +38,8 @@ public struct Detours<Peer: Equatable> {
   /// So many rounds show that a link is whole again, or that a cut lasts.
   private static var steadyRounds: Int { 8 }
   private static var relaysPerRoundMax: Int { 3 }
+  /// More than a packet of Ethernet holds.
+  private static var directPingBytes: Int { 2_048 }
 
   public init() {}
 
@@ -46,11 +52,11 @@ public struct Detours<Peer: Equatable> {
 
   /// The peers that have answered only through a relay for two seconds.
   public var cutPeers: [Peer] {
-    watches.filter { min($0.silentRounds, round - ($0.detour?.opened ?? round)) >= Self.steadyRounds }.map(\.peer)
+    watches.filter { round - max($0.provenRound, $0.detour?.opened ?? round) >= Self.steadyRounds }.map(\.peer)
   }
 
   public mutating func doubt(_ peer: Peer) {
-    if place(of: peer) == nil { watches.append(Watch(peer: peer)) }
+    if place(of: peer) == nil { watches.append(Watch(peer: peer, provenRound: round)) }
   }
 
   /// Something came directly from the peer.
@@ -62,6 +68,13 @@ public struct Detours<Peer: Equatable> {
 
   public mutating func forget(where isMeant: (Peer) -> Bool) { watches.removeAll { isMeant($0.peer) } }
 
+  /// A handshake is small. So a detour stays until the new connection has carried a ping.
+  public mutating func linkUp(_ peer: Peer) {
+    guard relay(for: peer) != nil, let place = place(of: peer) else { return forget { $0 == peer } }
+    heard(peer)
+    watches[place].heardRounds = Self.steadyRounds
+  }
+
   public mutating func linkDown(_ peer: Peer) {
     for place in watches.indices where watches[place].detour?.relay == peer { watches[place].detour = nil }
   }
@@ -72,19 +85,21 @@ public struct Detours<Peer: Equatable> {
   ///   - relays: the nodes that could pass a request on to a peer.
   ///   - number: gives a new number for a request.
   public mutating func nextRound(relays: (Peer) -> [Peer], number: () -> UInt64) -> [Ping] {
+    let lastRound = round
     round += 1
     pings.removeFirst(pings.prefix { round - $0.round > Self.steadyRounds }.count)
     for place in watches.indices { endRound(at: place) }
-    watches.removeAll { $0.heardRounds >= Self.steadyRounds }
-    // No node has this shard, so every release refuses it at once.
-    let read = Operation.get(RowKey(table: .shardState, hash: 0), consistent: false)
+    watches.removeAll { $0.heardRounds >= Self.steadyRounds && $0.provenRound == lastRound }
     var new: [Ping] = []
     for place in watches.indices {
       let peer = watches[place].peer
       var ways: [Peer?] = [nil]
       for relay in relaysToTry(at: place, among: relays(peer)) { ways.append(relay) }
       for relay in ways {
-        let request = Request(id: number(), shard: ShardID(UInt32.max), operation: read)
+        var key = RowKey(table: .shardState, hash: 0)
+        if relay == nil { key.bytes += repeatElement(0, count: Self.directPingBytes) }
+        // No node has this shard, so every release refuses it at once.
+        let request = Request(id: number(), shard: ShardID(UInt32.max), operation: .get(key, consistent: false))
         new.append(Ping(request: request, peer: peer, relay: relay, round: round))
       }
     }
@@ -94,20 +109,30 @@ public struct Detours<Peer: Equatable> {
 
   /// Takes the answer to a ping, and ignores others. Returns the peer to which it opens a detour.
   @discardableResult public mutating func answered(_ response: Response) -> Peer? {
-    guard let ping = pings.first(where: { $0.request.id == response.id }), let relay = ping.relay,
-      let place = place(of: ping.peer)
+    guard let ping = pings.first(where: { $0.request.id == response.id }), let place = place(of: ping.peer)
     else { return nil }
+    guard let relay = ping.relay else {
+      // This refusal may only stand for a lost request.
+      if response.answer != .refused(.outcomeUnknown) { watches[place].provenRound = round }
+      return nil
+    }
     // A relay gives only other refusals of its own.
     let hasArrived = response.answer == .refused(.notLeader(leader: nil))
     if watches[place].detour?.relay == relay {
       if hasArrived { watches[place].detour?.confirmed = round } else { watches[place].detour = nil }
     }
-    guard hasArrived, watches[place].detour == nil, watches[place].silentRounds > 0 else { return nil }
+    guard hasArrived, watches[place].detour == nil, failedRounds(of: watches[place]) > 0 else { return nil }
     watches[place].detour = (relay, round, round)
     return ping.peer
   }
 
   private func place(of peer: Peer) -> Int? { watches.isEmpty ? nil : watches.firstIndex { $0.peer == peer } }
+
+  /// For how many rounds the direct link has been of no use. If other answers come, pings get some rounds of patience.
+  private func failedRounds(of watch: Watch) -> Int {
+    let unprovenRounds = round - watch.provenRound
+    return watch.silentRounds > 0 ? watch.silentRounds : max(0, unprovenRounds - Self.silenceRounds)
+  }
 
   private mutating func endRound(at place: Int) {
     var watch = watches[place]
@@ -122,8 +147,9 @@ public struct Detours<Peer: Equatable> {
     let watch = watches[place]
     if let detour = watch.detour { return [detour.relay] }
     // A peer that nobody has reached for long is probably dead, and is searched less often.
-    let isDue = watch.silentRounds < Self.steadyRounds || watch.silentRounds % Self.silenceRounds == 0
-    guard watch.silentRounds > 0, isDue else { return [] }
+    let failed = failedRounds(of: watch)
+    let isDue = failed < Self.steadyRounds || failed % Self.silenceRounds == 0
+    guard failed > 0, isDue else { return [] }
     let usable = all.filter { $0 != watch.peer && !isSilent($0) }
     let count = min(usable.count, Self.relaysPerRoundMax)
     watches[place].turn += count

@@ -12,8 +12,12 @@ extension ClusterStatus {
   public var problems: [String] {
     // A mirror falls behind because of most other problems.
     let others: [String] = servingProblems
-    return (others.isEmpty ? mirrorProblems : others) + archiveProblems + certificateProblems + folderHealth.problems
+    let upkeep: [String] = archiveProblems + certificateProblems + folderHealth.problems
+    return (others.isEmpty ? mirrorProblems : others) + serviceWarnings.filter(Self.isDetour) + upkeep
   }
+
+  /// A process only warns of its detour, because it still serves. For the cluster, the broken link is a problem.
+  static func isDetour(_ warning: String) -> Bool { warning.hasSuffix("(check the network between them)") }
 
   /// Those that drills and conversions wait for.
   var servingProblems: [String] {
