@@ -12,8 +12,54 @@ protocol TableSender {
 
 /// What one reader keeps of a led shard.
 struct LedFeeds<Sender: TableSender, Slice: Equatable> {
+  /// Those of the tables that owe the reader something, ascending by table. A turn visits no others.
   var senders: [Sender] = []
   var filling = FeedFilling<Slice>()
+  /// The senders of the other tables. They keep their pace, and what they know of their destinations.
+  private var idle: [TableID: [Sender]] = [:]
+  private var owing: [TableID] = []
+
+  /// Sets aside the senders that are done, and takes back those that have work again.
+  ///
+  /// - Parameters:
+  ///   - tables: those that owe the reader something, ascending.
+  ///   - all: the reader's tables.
+  /// - Returns: whether other tables owe something than at the last call.
+  @discardableResult mutating func follow(owing tables: [TableID], of all: [TableID]) -> Bool {
+    if idle.count > all.count {
+      let kept = Set(all)
+      idle = idle.filter { kept.contains($0.key) }
+    }
+    guard tables != owing else { return false }
+    owing = tables
+    var former = exchange(&senders, with: [])[...]
+    for table in tables {
+      while let sender = former.first, sender.feed.table <= table {
+        if sender.feed.table == table { senders.append(sender) } else { setAside(sender) }
+        former.removeFirst()
+      }
+      if let woken = idle.removeValue(forKey: table) { senders += woken }
+    }
+    for sender in former { setAside(sender) }
+    return true
+  }
+
+  /// If changes still wait in the sender, their destination is gone.
+  private mutating func setAside(_ sender: Sender) {
+    if sender.feed.waitingCount == 0 { idle[sender.feed.table, default: []].append(sender) }
+  }
+
+  /// Where the senders of a table are in ``senders``, or belong.
+  func positions(of table: TableID) -> Range<Int> {
+    var low = 0
+    var high = senders.count
+    while low < high {
+      let middle = (low + high) / 2
+      if senders[middle].feed.table < table { low = middle + 1 } else { high = middle }
+    }
+    while high < senders.count, senders[high].feed.table == table { high += 1 }
+    return low..<high
+  }
 }
 
 extension LedShards {

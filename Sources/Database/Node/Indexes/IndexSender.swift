@@ -40,9 +40,9 @@ struct IndexSender: TableSender {
 
   func canRead(_ shard: ShardMachine) -> Bool { feed.canRead(shard) }
 
-  /// Starts again from the cursor if a destination has split.
+  /// Starts again from the cursor if a destination has split, or if the table had no global index for a while.
   mutating func follow(_ map: ShardMap, _ state: FeedState) {
-    if !feed.follow(map) { self = IndexSender(table: table, state) }
+    if feed.position < state.cursor || !feed.follow(map) { self = IndexSender(table: table, state) }
   }
 
   /// Reads what is new in the feed, as far as there is room. It must follow the routes' map first.

@@ -15,6 +15,8 @@ final class IndexService: NodeService, FeedReader {
   private lazy var firstMap = node.configuration.initialMap
   /// Changes that arrived at the shards of their rows.
   private(set) var changesCarried: UInt64 = 0
+  /// How often a turn has worked on a table.
+  private(set) var tableVisits: UInt64 = 0
   /// Changes arrived since the last look: more may be sent.
   private var hasNews = false
   var pace: IndexPace = IndexPace()
@@ -43,6 +45,7 @@ final class IndexService: NodeService, FeedReader {
       guard replica.hasIndexes, replica.isServing, let shard = replica.shard else { continue }
       if shard.owesIndexes { replica.keepActive() }
       let place = led.place(of: replica, new: LedFeeds())
+      findSenders(place, shard)
       for position in led[place].senders.indices where led[place].senders[position].notice(shard, now: now) {
         hasRead = isRound
       }
@@ -56,6 +59,16 @@ final class IndexService: NodeService, FeedReader {
     if hasRead { pace.beganRound(now: now, timeMs: timeMs(now)) }
     for request in outgoing where send(request, now: now) { hasProposed = true }
     return hasProposed
+  }
+
+  /// Leaves one sender for each table that owes its indexes something.
+  private func findSenders(_ place: Int, _ shard: ShardMachine) {
+    let owing = shard.indexRows.owingTables
+    guard led[place].follow(owing: owing, of: shard.indexRows.carriedTables) else { return }
+    for (position, table) in owing.enumerated() where led[place].positions(of: table).isEmpty {
+      guard let state = shard.feed(of: table) else { fatalError("A table that owes changes has no feed.") }
+      led[place].senders.insert(IndexSender(table: table, state), at: position)
+    }
   }
 
   private func timeMs(_ now: Instant) -> WallTimeMs { node.clocks.wallTimeMs(at: now) ?? now.nanoseconds / 1_000_000 }
@@ -79,11 +92,12 @@ final class IndexService: NodeService, FeedReader {
     var hasProposed = false
     node.ancestors.refresh(replica, now: now)
     let routes = IndexRoutes(map: map, firstMap: firstMap, laneStarts: shard.deleteLanes.starts)
-    led[place].senders.removeAll { !shard.indexRows.carriedTables.contains($0.table) }
-    for table in shard.indexRows.carriedTables {
-      guard let state = shard.feed(of: table) else { continue }
-      let known = led[place].senders.firstIndex { $0.table == table }
-      var sender = known.map { led[place].senders.remove(at: $0) } ?? IndexSender(table: table, state)
+    var senders = exchange(&led[place].senders, with: [])
+    defer { led[place].senders = senders }
+    func carry(_ sender: inout IndexSender) {
+      let table = sender.table
+      guard let state = shard.feed(of: table) else { return }
+      tableVisits += 1
       sender.follow(map, state)
       do { if reads { try sender.read(shard, routes, now: now) } } catch { shard.cannotRead(error) }
       if !shard.holdsBack(OutgoingFeed(table)) {
@@ -97,8 +111,8 @@ final class IndexService: NodeService, FeedReader {
         hasProposed = true
       }
       if startDeleteLanes(for: &sender, replica, shard) { hasProposed = true }
-      led[place].senders.append(sender)
     }
+    for position in senders.indices { carry(&senders[position]) }
     return hasProposed
   }
 
@@ -169,7 +183,8 @@ final class IndexService: NodeService, FeedReader {
 
   /// The record of the table's feed up to which all changes are in its global indexes.
   func arrived(from table: TableID, in group: GroupID) -> UInt64 {
-    led.state(of: group)?.senders.first { $0.table == table }?.feed.arrivedThrough ?? 0
+    let cursor = node.replica(group)?.shard?.feed(of: table)?.cursor ?? 0
+    return max(cursor, led.state(of: group)?.senders.first { $0.table == table }?.feed.arrivedThrough ?? 0)
   }
 
   // MARK: Shown
@@ -202,6 +217,6 @@ extension Replica {
 
 extension ShardMachine {
   fileprivate var owesIndexes: Bool {
-    !indexRows.tablesToFill.isEmpty || indexRows.carriedTables.contains { feed(of: $0)?.cursor ?? 0 < feedEnd(of: $0) }
+    !indexRows.tablesToFill.isEmpty || !indexRows.owingTables.isEmpty
   }
 }

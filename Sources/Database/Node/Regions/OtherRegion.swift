@@ -9,6 +9,8 @@ struct OtherRegion {
   /// Its nodes, ascending: from the settings at first, then from its catalog.
   private(set) var nodes: [NodeID]
   private(set) var catalog: Catalog?
+  /// Where each unique id is among the catalog's tables.
+  private var positions: [[UInt8]: Int] = [:]
   private var leaders = LikelyLeaders()
   /// The newest request for the catalog; `request` is 0 once it is answered.
   private var asked: (request: UInt64, at: Instant)?
@@ -50,12 +52,13 @@ struct OtherRegion {
   /// The table with that unique id; nil until it is known to be there. A table that is being deleted still takes changes until
   /// its shards have dropped it: two regions that delete it wait for each other's changes.
   mutating func table(_ table: [UInt8]) -> TableElsewhere? {
-    guard let catalog, let map = catalog.shardMap, let there = catalog.table(uniqueID: table),
-      there.status != .creating
+    guard let catalog, let map = catalog.shardMap, let position = positions[table],
+      catalog.tables[position].status != .creating
     else {
       isWanted = true
       return nil
     }
+    let there = catalog.tables[position]
     return TableElsewhere(name: there.name, table: there.id, map: map, isDeleting: there.status == .deleting)
   }
 
@@ -154,6 +157,7 @@ struct OtherRegion {
   private mutating func adopt(_ newer: Catalog) {
     guard newer.version >= catalog?.version ?? 0 else { return }
     catalog = newer
+    positions = Dictionary(zip(newer.tables.map(\.uniqueID), 0...)) { first, _ in first }
     guard let members = newer.members else { return }
     nodes = members.members.map(\.node)
     leaders.keep(nodes)

@@ -49,9 +49,10 @@ struct RegionBacklogs {
   }
 
   private static func backlogs(of shard: ShardMachine, known: [Backlog]) -> [Backlog] {
-    shard.regions.tables.flatMap { (table: TableID) -> [Backlog] in
+    let byTable: [TableID: [Backlog]] = Dictionary(grouping: known, by: \.table)
+    return shard.regions.owingTables.flatMap { (table: TableID) -> [Backlog] in
       (shard.feed(of: table)?.regions ?? []).map { (region: FeedState.Region) -> Backlog in
-        known.first { $0.table == table && $0.region == region.name } ?? Backlog(table: table, region: region.name)
+        byTable[table]?.first { $0.region == region.name } ?? Backlog(table: table, region: region.name)
       }
     }
   }

@@ -10,6 +10,7 @@ extension RegionService {
   var lags: [RegionLag] {
     let wallTimeMs = node.clocks.wallTimeMs
     var lags: [RegionLag] = []
+    var positions: [OutgoingFeed: Int] = [:]
     for replica in node.replicas {
       guard let shard = replica.shard, replica.isServing else { continue }
       let senders = led.state(of: replica.group)?.senders ?? []
@@ -23,9 +24,10 @@ extension RegionService {
           let lag: RegionLag = RegionLag(
             table: table, region: region.name, waiting: waiting, wallTimeMs: wallTimeMs,
             standstill: backlogs.standstill(for: region.name, of: table, replica, now: node.time))
-          if let known = lags.firstIndex(where: { $0.table == table && $0.region == region.name }) {
+          if let known = positions[OutgoingFeed(table, to: region.name)] {
             lags[known].add(lag)
           } else {
+            positions[OutgoingFeed(table, to: region.name)] = lags.count
             lags.append(lag)
           }
         }

@@ -9,8 +9,10 @@ import Shards
 /// Replicates tables to other regions. For each shard that the node leads it sends the existing items and all changes.
 /// Each term starts from the shard's replicated state.
 final class RegionService: NodeService, FeedReader {
+  typealias Feeds = LedFeeds<RegionSender, RegionCopy>
+
   unowned let node: Node
-  private(set) var led = LedShards<LedFeeds<RegionSender, RegionCopy>>()
+  private(set) var led = LedShards<Feeds>()
   var others: [OtherRegion]
   var numbers: RequestNumbers
   private var gate: ResidencyGate
@@ -23,6 +25,8 @@ final class RegionService: NodeService, FeedReader {
   private var stops: (links: Set<StopReplication.Link>, until: Instant) = ([], .zero)
   /// Changes that arrived in other regions, and how long they took.
   private(set) var changesCarried: UInt64 = 0
+  /// How often a turn has worked on a table.
+  private(set) var tableVisits: UInt64 = 0
   var delays = RegionDelays()
   private(set) var backlogs: RegionBacklogs = RegionBacklogs()
   var catalogsLookAt = Instant.zero
@@ -65,36 +69,49 @@ final class RegionService: NodeService, FeedReader {
   private func carry(_ place: Int, _ replica: Replica, _ shard: ShardMachine, now: Instant) -> Bool {
     var hasProposed = false
     node.ancestors.refresh(replica, now: now)
-    led[place].senders.removeAll { shard.feed(of: $0.table)?.region($0.region) == nil }
-    for table in shard.regions.tables {
+    var feeds = exchange(&led[place], with: Feeds())
+    defer { led[place] = feeds }
+    feeds.follow(owing: shard.regions.owingTables, of: shard.regions.tables)
+    feeds.senders.removeAll { shard.feed(of: $0.table)?.region($0.region) == nil }
+    for table in shard.regions.owingTables {
       guard let state = shard.feed(of: table), let replication = shard.settings(of: table)?.replication
       else { continue }
+      tableVisits += 1
+      replica.keepActive()
       for region in state.regions {
-        if region.cursor < state.end || !state.isCopied(to: region.name) { replica.keepActive() }
+        let known = feeds.positions(of: table).first { feeds.senders[$0].region == region.name }
         guard let other = others.firstIndex(where: { $0.name == region.name }),
           let there = others[other].table(replication.table), mayLeave(there.name, replication)
         else {
-          hold(table, region.name, place)
+          // Otherwise its unread records would request one turn after another.
+          if let known { feeds.senders[known].isPaused = true }
           continue
         }
-        var sender = takeSender(table, region, to: there, place, now: now)
-        // What a table that is being deleted takes would be missing in a replica that is added there next. Only a table that
-        // is leaving too must send, because it waits until its changes have arrived.
-        sender.isPaused =
-          pauses.contains { $0.holds(there.name, to: region.name) } || there.isDeleting && !replication.isClosed
-          || sender.newSince.map { !others[other].confirmCatalog(since: $0) } ?? false
-          || shard.holdsBack(OutgoingFeed(table, to: region.name)) || isStopped(table, region.name)
-        do { try sender.read(shard, to: there) } catch { shard.cannotRead(error) }
-        let source = RegionSource(table: there.table, region: replication.region, shard: replica.group.shard)
-        sender.send(from: source, bytesMax: batchBytesMax, now: now) { shard, batch in
-          ask(.region(batch), of: shard, in: other, now: now)
+        let position = known ?? feeds.positions(of: table).upperBound
+        if known == nil { feeds.senders.insert(Self.newSender(table, region, now: now), at: position) }
+        func send(_ sender: inout RegionSender) {
+          if sender.isPassed(by: region, to: there) || !sender.follow(there.map) {
+            sender = Self.newSender(table, region, now: now)
+          }
+          // What a table that is being deleted takes would be missing in a replica that is added there next. Only a table
+          // that is leaving too must send, because it waits until its changes have arrived.
+          sender.isPaused =
+            pauses.contains { $0.holds(there.name, to: region.name) } || there.isDeleting && !replication.isClosed
+            || sender.newSince.map { !others[other].confirmCatalog(since: $0) } ?? false
+            || shard.holdsBack(OutgoingFeed(table, to: region.name)) || isStopped(table, region.name)
+          do { try sender.read(shard, to: there) } catch { shard.cannotRead(error) }
+          let source = RegionSource(table: there.table, region: replication.region, shard: replica.group.shard)
+          sender.send(from: source, bytesMax: batchBytesMax, now: now) { shard, batch in
+            ask(.region(batch), of: shard, in: other, now: now)
+          }
+          if let advance = sender.advance(now: now), replica.propose(.regionAdvance(advance)) {
+            sender.proposed(advance, now: now)
+            hasProposed = true
+          }
         }
-        if let advance = sender.advance(now: now), replica.propose(.regionAdvance(advance)) {
-          sender.proposed(advance, now: now)
-          hasProposed = true
-        }
-        if copy(place, replica, shard, sender, now: now) { hasProposed = true }
-        led[place].senders.append(sender)
+        send(&feeds.senders[position])
+        let sender = feeds.senders[position]
+        if copy(&feeds.filling, replica, shard, sender, now: now) { hasProposed = true }
       }
     }
     return hasProposed
@@ -107,14 +124,7 @@ final class RegionService: NodeService, FeedReader {
   /// A batch is an entry of the log: it has to fit into a segment.
   var batchBytesMax: Int { min(RegionLane.bytesMax, node.configuration.journal.segmentBytes / 8) }
 
-  private func takeSender(
-    _ table: TableID, _ region: FeedState.Region, to there: TableElsewhere, _ place: Int, now: Instant
-  ) -> RegionSender {
-    let known = led[place].senders.firstIndex { $0.table == table && $0.region == region.name }
-    if let known {
-      var sender = led[place].senders.remove(at: known)
-      if !sender.isPassed(by: region, to: there), sender.follow(there.map) { return sender }
-    }
+  private static func newSender(_ table: TableID, _ region: FeedState.Region, now: Instant) -> RegionSender {
     var sender: RegionSender = RegionSender(table: table, region)
     if region.reached.isEmpty { sender.newSince = now }
     return sender
@@ -126,24 +136,17 @@ final class RegionService: NodeService, FeedReader {
     return verdict == .opened
   }
 
-  /// Pauses the table's sender for that region. Otherwise its unread records would request one turn after another.
-  private func hold(_ table: TableID, _ region: String, _ place: Int) {
-    for sender in led[place].senders.indices
-    where led[place].senders[sender].table == table && led[place].senders[sender].region == region {
-      led[place].senders[sender].isPaused = true
-    }
-  }
-
   private func copy(
-    _ place: Int, _ replica: Replica, _ shard: ShardMachine, _ sender: RegionSender, now: Instant
+    _ filling: inout FeedFilling<RegionCopy>, _ replica: Replica, _ shard: ShardMachine, _ sender: RegionSender,
+    now: Instant
   ) -> Bool {
     guard let slice = shard.regions.nextCopy(of: sender.table, to: sender.region),
       let state = shard.feed(of: sender.table)?.region(sender.region)?.filling,
-      led[place].filling.isDue(slice, state, patience: Self.copyPatience, now: now),
+      filling.isDue(slice, state, patience: Self.copyPatience, now: now),
       sender.wantsCopy(of: shard, bytesMax: node.configuration.regionFeedBytesMax),
       replica.propose(.regionCopy(slice))
     else { return false }
-    led[place].filling.proposed(slice, state, now: now)
+    filling.proposed(slice, state, now: now)
     return true
   }
 

@@ -11,6 +11,9 @@ import Shards
 struct TraceKeeper {
   fileprivate struct Led {
     var passes: [Pass] = []
+    /// The positions of the passes that may have work, as of that revision of the shard.
+    var due: [Int] = []
+    var revision: UInt64?
   }
 
   /// One table of one shard.
@@ -26,6 +29,10 @@ struct TraceKeeper {
     var restsUntil = Instant.zero
 
     var isUnderWay: Bool { next != nil || marks != nil }
+
+    func isDone(in shard: ShardMachine) -> Bool {
+      !isUnderWay && traces.isEmpty && seen == shard.regions.removals(in: table)
+    }
   }
 
   fileprivate struct Marks {
@@ -74,23 +81,29 @@ struct TraceKeeper {
       guard let shard = replica.shard, replica.replicates, !shard.isClosed, replica.isServing else { continue }
       let place = led.place(of: replica, new: Led())
       Self.follow(shard, &led[place])
-      for pass in led[place].passes.indices {
+      for pass in led[place].due {
         let count = Self.step(&led[place].passes[pass], replica, shard, surroundings, now: now)
         if led[place].passes[pass].isUnderWay { replica.keepActive() }
         forgotten += UInt64(count)
         hasProposed = hasProposed || count > 0
       }
+      let passes = led[place].passes
+      led[place].due.removeAll { passes[$0].isDone(in: shard) }
     }
     return hasProposed
   }
 
   /// Restarts a table's pass if its set of regions has changed.
   private static func follow(_ shard: ShardMachine, _ led: inout Led) {
+    guard led.revision != shard.regions.revision else { return }
+    led.revision = shard.regions.revision
     led.passes.removeAll { pass in shard.settings(of: pass.table)?.replication?.others != pass.regions }
-    for table in shard.regions.tables where !led.passes.contains(where: { $0.table == table }) {
+    let known = Set(led.passes.map(\.table))
+    for table in shard.regions.tables where !known.contains(table) {
       guard let regions = shard.settings(of: table)?.replication?.others else { continue }
       led.passes.append(Pass(table: table, regions: regions))
     }
+    led.due = Array(led.passes.indices)
   }
 
   /// Returns how many tombstones it proposed to forget.

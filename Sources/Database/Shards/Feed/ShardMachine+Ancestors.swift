@@ -10,13 +10,12 @@ extension ShardMachine {
     #if GANTRY_PLANTS
       if Plants.planted == .parentGivesUpUnsentChanges { return [] }
     #endif
-    let toIndexes = indexRows.carriedTables.filter { feed(of: $0)?.cursor ?? 0 < feedEnd(of: $0) }
-    let toRegions = regions.tables.flatMap { table in
+    let toRegions = regions.owingTables.flatMap { table in
       (feed(of: table)?.regions ?? []).filter { $0.cursor < feedEnd(of: table) }.map {
         OutgoingFeed(table, to: $0.name)
       }
     }
-    return toIndexes.map { OutgoingFeed($0) } + toRegions
+    return indexRows.owingTables.map { OutgoingFeed($0) } + toRegions
   }
 
   /// Whether an ancestor may still have changes for any reader.

@@ -55,7 +55,10 @@ extension ShardMachine {
       let old = try replace(key, by: new, in: table)
       for plan in table.locals { indexRows.write(try plan.change(from: old, to: new, base: key)) }
       if let versions { regions.set(versions, of: key, in: table) }
-      if versions != nil, new == nil { table.removals += 1 }
+      if versions != nil, new == nil {
+        table.removals += 1
+        regions.removals += 1
+      }
       guard table.hasFeed else { return }
       var record = ChangeRecord(
         sequence: moment.sequence + ordinal, key: key, old: old, new: new, flags: flags,
@@ -112,6 +115,7 @@ extension ShardMachine {
       record.regionCount = table.feed.endCount
     }
     store.put(FeedRow.key(table.settings.id, record.sequence), record.encode())
+    tables.followFeed(of: table)
   }
 
   /// Moves the cursors of a table's feed, and removes the records that no reader needs any more.
@@ -124,7 +128,10 @@ extension ShardMachine {
   }
 
   /// Stores the state of a table's feed, with its cursors.
-  func keep(_ table: ServedTable) { store.put(StateRow.feed(table.settings.id).bytes, table.feed.encode()) }
+  func keep(_ table: ServedTable) {
+    store.put(StateRow.feed(table.settings.id).bytes, table.feed.encode())
+    tables.followFeed(of: table)
+  }
 
   /// Removes records that no reader needs.
   func remove(_ table: ServedTable, after: UInt64, through: UInt64) {
@@ -150,6 +157,7 @@ extension ShardMachine {
       table.feed.clock = max(table.feed.clock, newest.clock)
       return .stop
     }
+    tables.followFeed(of: table)
   }
 
   /// The rows after that key, up to `rowsMax` rows or `bytesMax` bytes.

@@ -25,6 +25,9 @@ public final class IndexRows: ShardFeature {
   /// Tables with global indexes, ascending.
   public var carriedTables: [TableID] { shard.tables.withGlobals }
 
+  /// Those with changes that have not arrived, ascending.
+  public var owingTables: [TableID] { shard.tables.owingIndexes }
+
   /// Whether all items of this shard have reached the index. An index that was created with its table starts complete.
   /// Children answer for a closed shard (TRAPS 68).
   public func isComplete(_ index: TableID) -> Bool {

@@ -11,15 +11,17 @@ extension FeedState {
     public var filling: Filling
     /// Ascending by shard.
     public var reached: [RegionAdvance.Reached] = []
+
+    var isCopied: Bool {
+      guard case .walked(let through) = filling else { return false }
+      return cursor >= through
+    }
   }
 
   public func region(_ name: String) -> Region? { regions.first { $0.name == name } }
 
   /// Whether all that the table held when the region got its replica has arrived there.
-  public func isCopied(to name: String) -> Bool {
-    guard let region = region(name), case .walked(let through) = region.filling else { return false }
-    return region.cursor >= through
-  }
+  public func isCopied(to name: String) -> Bool { region(name)?.isCopied ?? false }
 
   /// Takes the regions that settings name at that place.
   ///

@@ -31,10 +31,19 @@ public final class ShardRegions: ShardFeature {
     var found: [VersionedItem?]
   }
 
+  /// Deletions of versioned items in all tables since the replica was opened.
+  var removals: UInt64 = 0
+
   init(_ shard: ShardMachine) { self.shard = shard }
 
   /// Tables with replicas in other regions, ascending.
   public var tables: [TableID] { shard.tables.withReplicas }
+
+  /// Those with changes or copies that have not arrived, ascending.
+  public var owingTables: [TableID] { shard.tables.owingRegions }
+
+  /// While it stays the same, no table has new settings or new tombstones.
+  public var revision: UInt64 { shard.tables.revision + removals }
 
   // MARK: Its own rows
 

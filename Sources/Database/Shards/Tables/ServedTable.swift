@@ -59,6 +59,10 @@ final class ServedTable {
   /// Whether versions lie beside its items; they stay when the replicas in other regions have gone.
   var hasVersions: Bool { settings.replication != nil || feed.clock > 0 }
 
+  var owesIndexes: Bool { !globals.isEmpty && feed.cursor < feed.end }
+
+  var owesRegions: Bool { feed.regions.contains { $0.cursor < feed.end || !$0.isCopied } }
+
   /// No reader needs the records up to here. Never goes back.
   var spare: UInt64 {
     var spare = feed.end

@@ -22,6 +22,12 @@ struct ServedTables {
   private(set) var withReplicas: [TableID] = []
   /// Those that are being archived, ascending.
   private(set) var withArchives: [TableID] = []
+  /// Those with changes that have not reached their global indexes, ascending.
+  private(set) var owingIndexes: [TableID] = []
+  /// Those with changes or copies that have not reached another region, ascending.
+  private(set) var owingRegions: [TableID] = []
+  /// Rises whenever a table is listed anew or leaves.
+  private(set) var revision: UInt64 = 0
 
   subscript(table: TableID) -> ServedTable? { tables[table] }
 
@@ -72,6 +78,20 @@ struct ServedTables {
     if !table.feed.regions.isEmpty { Self.insert(id, into: &withReplicas) }
     if !table.feed.streams.isEmpty { Self.insert(id, into: &withStreams) }
     if table.isArchived { Self.insert(id, into: &withArchives) }
+    followFeed(of: table)
+  }
+
+  /// Call it when the end of a table's feed or one of its cursors has moved.
+  mutating func followFeed(of table: ServedTable) {
+    Self.set(table.settings.id, isListed: table.owesIndexes, in: &owingIndexes)
+    Self.set(table.settings.id, isListed: table.owesRegions, in: &owingRegions)
+  }
+
+  private static func set(_ id: TableID, isListed: Bool, in list: inout [TableID]) {
+    let place = list.firstIndex { $0 >= id } ?? list.count
+    let wasListed = place < list.count && list[place] == id
+    guard isListed != wasListed else { return }
+    if isListed { list.insert(id, at: place) } else { list.remove(at: place) }
   }
 
   private static func insert(_ id: TableID, into list: inout [TableID]) {
@@ -84,5 +104,8 @@ struct ServedTables {
     withStreams.removeAll { $0 == id }
     withReplicas.removeAll { $0 == id }
     withArchives.removeAll { $0 == id }
+    owingIndexes.removeAll { $0 == id }
+    owingRegions.removeAll { $0 == id }
+    revision += 1
   }
 }
