@@ -29,6 +29,8 @@ public struct NodeConfiguration: Sendable {
   public var archive: (any ObjectStore)?
   public var archiving: ArchivePace = ArchivePace()
   public var splitting = SplitConfiguration()
+  /// How many files the node's process may have open (``FileBudget``); nil: any number.
+  public var openFilesMax: Int?
   /// Nil: shards split only on request.
   public var automaticSplits: SplitPolicy?
   /// The replicas of a node that answers nobody for this long are rebuilt on other nodes; nil: never.

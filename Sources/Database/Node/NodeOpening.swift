@@ -50,12 +50,19 @@ struct NodeOpening {
     let lock = try takeLock(disk, directory)
     var identity = try Identity.read(disk, directory)
     try identity?.check(Identity(configuration), directory: directory)
+    let replicas = identity?.holdings.count { $0.state == .normal } ?? configuration.placedGroups.count
+    let shortage = configuration.fileBudget?.shortage(atStartWith: replicas)
+    // Stored data gets its try: it may have run with fewer files than are planned for.
+    if let shortage, identity == nil { throw NodeFailure(shortage) }
     try DataEncryption.prepare(maker, &identity, random: &random)
     let (journal, recovery) = try Journal.open(
       disk: disk, directory: maker.journalDirectory, configuration: maker.journal(isUsed: identity != nil))
     var opening = NodeOpening(lock: lock, journal: journal, maker: maker)
     if let identity {
-      try opening.recover(identity, recovery, random: &random, now: now)
+      do { try opening.recover(identity, recovery, random: &random, now: now) } catch {
+        guard let shortage, !(error is NodeFailure) else { throw error }
+        throw NodeFailure("The data directory \(directory) cannot be opened: \(error). \(shortage)")
+      }
     } else if recovery.isUsed {
       throw NodeFailure(
         "\(directory) has data but no identity: use another data directory, or restore the file 'identity'.")

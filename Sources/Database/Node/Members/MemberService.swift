@@ -182,6 +182,8 @@ final class MemberService: NodeService {
       let next = try current.changed(by: asked, in: catalog.shardMap)
       guard next.version != current.version else { return node.answer(to, .done) }
       try check(next, after: current)
+      let name = current.member(configuration.node)?.name ?? "the leader"
+      try configuration.fileBudget?.check(asked, from: current, to: next, own: name)
       propose(next, id: id, to: to, now: now)
     } catch {
       node.answer(to, error.isPassing ? .notYet : .refused(.failed(error.text)))

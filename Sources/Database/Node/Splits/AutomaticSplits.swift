@@ -52,13 +52,16 @@ final class AutomaticSplits: NodeService {
     guard let policy = node.configuration.automaticSplits, now >= lookAt else { return }
     lookAt = now + Self.interval
     let before = exchange(&watches, with: [:])
-    guard node.members?.plannedShards ?? node.configuration.shards < policy.shardsMax, !node.isDiskFull else { return }
+    let planned = node.members?.plannedShards ?? node.configuration.shards
+    guard planned < policy.shardsMax, !node.isDiskFull else { return }
+    // The budget of files refuses a total that does not fit. Only the next split has to.
+    let total = node.configuration.fileBudget == nil ? policy.shardsMax : planned + 1
     let parents = node.members?.splitsUnderWay.map(\.parent) ?? []
     for replica in node.replicas where replica.isServing && replica.shard?.range.map(policy.isWideEnough) == true {
       var watch = before[replica.group] ?? Watch()
       if parents.contains(replica.group.shard) { watch.askAt = now + Self.retryDelay }
       if let reason = reason(toSplit: replica, &watch, policy, now), now >= watch.askAt {
-        watch.question = (ask(.splitWithin(replica.group.shard, shardsMax: policy.shardsMax), now), reason)
+        watch.question = (ask(.splitWithin(replica.group.shard, shardsMax: total), now), reason)
       }
       watches[replica.group] = watch
     }

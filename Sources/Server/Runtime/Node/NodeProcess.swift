@@ -201,6 +201,7 @@ private final class NodeAssembly: @unchecked Sendable {
     configuration.streams.retentionMs = UInt64(tuning.streamRetentionMs)
     configuration.streams.bytesMax = UInt64(tuning.streamBytesMax)
     configuration.scrubInterval = .milliseconds(UInt64(tuning.scrubIntervalMs))
+    configuration.openFilesMax = OpenFiles.raiseLimit()
     configuration.balancesLeaders = tuning.balanceLeaders
     configuration.automaticSplits = settings.splits.map {
       SplitPolicy(
