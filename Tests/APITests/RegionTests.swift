@@ -37,16 +37,17 @@ import Testing
     private var servers: [EdgeServer] = []
     private var others: [OtherRegions] = []
 
-    init(_ names: [String], serving: Int) throws {
+    /// - Parameter first: the port of each region's first coordinator. By default nothing listens there.
+    init(_ names: [String], serving: Int, first: Int = 1, callTimeoutMs: Int = 10_000) throws {
       let ports = try names.reduce(into: [Int]()) { ports, _ in ports.append(try Ports.pick(except: Set(ports))) }
       self.ports = ports
-      // Nothing listens at the first endpoint of each.
       let regions = zip(names, ports).map {
-        OtherRegions.Region(name: $0, endpoints: ["127.0.0.1:1", "127.0.0.1:\($1)"])
+        OtherRegions.Region(name: $0, endpoints: ["127.0.0.1:\(first)", "127.0.0.1:\($1)"])
       }
       for (name, port) in zip(names, ports).prefix(serving) {
         var registry = MetricRegistry()
-        let others = OtherRegions(own: name, regions: regions, registry: &registry) { _ in }
+        let others = OtherRegions(own: name, regions: regions, callTimeoutMs: callTimeoutMs, registry: &registry) { _ in
+        }
         let server = try EdgeServer.start(
           EdgeConfiguration(port: port, region: name), group: group, clock: ManualClock(), registry: &registry,
           controlPlane: ControlDispatcher(), regions: others
@@ -69,20 +70,22 @@ import Testing
 
     /// The answer to an operation that needs no node and names its region. It is waited for on a thread of its own: what
     /// passes the request on needs those that tests share.
-    func describeKey(_ port: Int, signedFor region: String?) async throws -> String {
+    func describeKey(_ port: Int, signedFor region: String?, target: String = "TrentService.DescribeKey") async throws
+      -> String
+    {
       try await withCheckedThrowingContinuation { continuation in
         Thread.detachNewThread {
-          continuation.resume(with: Result { try self.describeKeyHere(port, signedFor: region) })
+          continuation.resume(with: Result { try self.describeKeyHere(port, signedFor: region, target: target) })
         }
       }
     }
 
-    private func describeKeyHere(_ port: Int, signedFor region: String?) throws -> String {
+    private func describeKeyHere(_ port: Int, signedFor region: String?, target: String) throws -> String {
       let client = try RawClient(port: port)
       let body = #"{"KeyId":"alias/aws/dynamodb"}"#
       let scope = region.map { "Authorization: AWS4-HMAC-SHA256 Credential=k/20150830/\($0)/kms/aws4_request\r\n" }
       client.send(
-        "POST / HTTP/1.1\r\nHost: localhost\r\nX-Amz-Target: TrentService.DescribeKey\r\n\(scope ?? "")"
+        "POST / HTTP/1.1\r\nHost: localhost\r\nX-Amz-Target: \(target)\r\n\(scope ?? "")"
           + "Content-Type: application/x-amz-json-1.1\r\nContent-Length: \(body.utf8.count)\r\n\r\n\(body)")
       return client.readAnswer()
     }
@@ -105,6 +108,42 @@ import Testing
     let sample = #"gantry_requests_passed_on_total{region="eu-west-1"} 1"#
     #expect(PrometheusText.text(servers.registries[0]).contains(sample))
     try await servers.stop()
+  }
+
+  /// Takes connections and answers no call, like a paused coordinator.
+  private final class Paused: ChannelInboundHandler, Sendable {
+    typealias InboundIn = ByteBuffer
+    let answersProbes: Bool
+
+    init(answersProbes: Bool) { self.answersProbes = answersProbes }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+      guard answersProbes, String(buffer: unwrapInboundIn(data)).hasPrefix("GET") else { return }
+      let answer = ByteBuffer(string: "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")
+      context.writeAndFlush(NIOAny(answer), promise: nil)
+    }
+  }
+
+  /// The healthy coordinator refuses the write for its body, with 400.
+  @Test(arguments: [
+    (false, "TrentService.DescribeKey", "HTTP/1.1 200 "), (false, "DynamoDB_20120810.PutItem", "HTTP/1.1 400 "),
+    (true, "TrentService.DescribeKey", "HTTP/1.1 200 "),
+    (true, "DynamoDB_20120810.PutItem", "the request may or may not have taken effect"),
+  ])
+  func aPausedCoordinatorIsAvoidedButNoWriteIsSentTwice(pausesLate: Bool, target: String, expected: String)
+    async throws
+  {
+    let paused = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+      .childChannelInitializer { $0.pipeline.addHandler(Paused(answersProbes: pausesLate)) }
+      .bind(host: "127.0.0.1", port: 0).get()
+    let port = try #require(paused.localAddress?.port)
+    let isLost = !expected.hasPrefix("HTTP")
+    let servers = try Servers(
+      ["us-east-1", "eu-west-1"], serving: 2, first: port, callTimeoutMs: isLost ? 2_000 : 10_000)
+    let answer = try await servers.describeKey(servers.ports[0], signedFor: "eu-west-1", target: target)
+    #expect(answer.contains(expected), "\(answer)")
+    try await servers.stop()
+    try await paused.close()
   }
 
   @Test func aRegionThatCannotBeReachedHasDoneNothing() async throws {

@@ -13,7 +13,7 @@ public import Telemetry
 public final class OtherRegions: Sendable {
   public struct Region: Sendable {
     public var name: String
-    /// `host:port` of its coordinators; the first that takes a connection is asked.
+    /// `host:port` of its coordinators.
     public var endpoints: [String]
 
     public init(name: String, endpoints: [String]) {
@@ -24,7 +24,7 @@ public final class OtherRegions: Sendable {
 
   private struct KnownRegion: Sendable {
     var name: String
-    var endpoints: [Endpoint]
+    var coordinators: RegionCoordinators
     var requests: Counter
   }
 
@@ -32,14 +32,17 @@ public final class OtherRegions: Sendable {
   /// The first one takes what is signed for none of them.
   private let regions: [KnownRegion]
   private let client: HTTPClient
+  private let callTimeoutMs: Int
   private let underWay = Atomic<Int>(0)
   private let isUnknownNoted = Atomic<Bool>(false)
   private let noteUnknown: @Sendable (String) -> Void
 
   /// More at once are refused as overloaded.
   private static let underWayMax = 512
-  /// Longer than a call may take in the other region: that one knows what became of it.
-  private static let timeoutMs = 125_000
+  /// Operations that begin so change nothing, and may be sent twice.
+  private static let readPrefixes: [String] = [
+    "Get", "BatchGet", "TransactGet", "Query", "Scan", "Search", "Describe", "List",
+  ]
   /// Marks a request that came from a coordinator of another region: it goes no further.
   static let mark = "x-gantry-from-region"
   /// Asks the coordinator that passed a request on to close the connection of its client.
@@ -52,16 +55,18 @@ public final class OtherRegions: Sendable {
 
   /// - Parameters:
   ///   - regions: of the topology, `own` among them.
+  ///   - callTimeoutMs: a request that is passed on is answered within that time, like any other.
   ///   - noteUnknown: told once, of the first request that is signed for none of them.
   public init(
-    own: String, regions: [Region], member: MemberFiles? = nil, registry: inout MetricRegistry,
-    noteUnknown: @escaping @Sendable (String) -> Void
+    own: String, regions: [Region], member: MemberFiles? = nil, callTimeoutMs: Int = 10_000,
+    registry: inout MetricRegistry, noteUnknown: @escaping @Sendable (String) -> Void
   ) {
     self.own = own
+    self.callTimeoutMs = callTimeoutMs
     self.regions = regions.map { region in
       KnownRegion(
         name: region.name,
-        endpoints: region.endpoints.compactMap { Endpoint($0)?.reached(as: member) },
+        coordinators: RegionCoordinators(region.endpoints.compactMap { Endpoint($0)?.reached(as: member) }),
         requests: registry.counter(
           "gantry_requests_passed_on_total",
           help: "API requests that were passed on to the region that they are signed for.",
@@ -87,11 +92,22 @@ public final class OtherRegions: Sendable {
       return true
     }
     let outgoing = outgoing(request)
+    let isRead = Self.isRead(request)
+    let deadline = ContinuousClock.now + .milliseconds(callTimeoutMs)
+    let outcome = loop.makePromise(of: RegionCoordinators.Outcome.self)
+    // The client's timeouts do not cover the making of a connection.
+    let timer = loop.scheduleTask(in: .milliseconds(Int64(callTimeoutMs))) {
+      outcome.succeed(isRead ? .noEffect : .unknown)
+    }
     let reply = NIOLoopBound(reply, eventLoop: loop)
+    outcome.futureResult.whenSuccess {
+      timer.cancel()
+      reply.value(Self.answer($0, from: place.name))
+    }
     Task {
-      let answer = await ask(place, outgoing)
+      let result = await place.coordinators.ask(outgoing, isRead: isRead, by: client, until: deadline)
       underWay.subtract(1, ordering: .relaxed)
-      loop.execute { reply.value(answer) }
+      outcome.succeed(result)
     }
     return true
   }
@@ -118,23 +134,23 @@ public final class OtherRegions: Sendable {
     return HTTPRequest("POST", request.head.uri, headers: headers, body: Array(buffer: request.body))
   }
 
-  private func ask(_ place: KnownRegion, _ request: HTTPRequest) async -> HTTPAnswer {
-    for endpoint in place.endpoints {
-      do throws(TransportFailure) {
-        let response = try await client.send(request, to: endpoint, timeoutMs: Self.timeoutMs)
-        return Self.answer(response, from: place.name)
-      } catch  where error.code == .connect {
-        continue
-      } catch {
-        return ErrorBody.answer(
-          APIError(
-            .internalServer,
-            "The answer of the region \(place.name) was lost: the request may or may not have taken effect."))
-      }
+  private static func isRead(_ request: ReceivedRequest) -> Bool {
+    guard case .served(let operation)? = request.header("x-amz-target").map(OperationName.target) else { return false }
+    return readPrefixes.contains(where: operation.rawValue.hasPrefix)
+  }
+
+  private static func answer(_ outcome: RegionCoordinators.Outcome, from region: String) -> HTTPAnswer {
+    switch outcome {
+    case .answered(let response): answer(response, from: region)
+    case .noEffect:
+      ErrorBody.answer(
+        APIError(.serviceUnavailable, "No coordinator of the region \(region) can be reached. \(APIError.noEffect)."))
+    case .unknown:
+      ErrorBody.answer(
+        APIError(
+          .internalServer, "The answer of the region \(region) was lost: the request may or may not have taken effect.")
+      )
     }
-    return ErrorBody.answer(
-      APIError(
-        .serviceUnavailable, "No coordinator of the region \(place.name) can be reached. \(APIError.noEffect)."))
   }
 
   private static func answer(_ response: Client.HTTPResponse, from region: String) -> HTTPAnswer {

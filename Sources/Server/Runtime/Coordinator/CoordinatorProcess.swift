@@ -118,7 +118,7 @@ public struct CoordinatorProcess {
     let first = settings.regions[0].name
     return OtherRegions(
       own: settings.region, regions: settings.regions.map { .init(name: $0.name, endpoints: $0.endpoints) },
-      member: tls?.files, registry: &registry
+      member: tls?.files, callTimeoutMs: settings.callTimeoutMs, registry: &registry
     ) { name in
       logger.notice(
         "a request is signed for a region outside the topology; the first region serves those",
