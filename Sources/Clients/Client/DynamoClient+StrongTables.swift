@@ -2,7 +2,8 @@ internal import Items
 
 /// The replicas of a strongly consistent global table come and go together.
 extension DynamoClient {
-  private static let strongTimeoutMs = 60_000
+  /// Replicas are removed to clean up, which must not hang if a region is down.
+  private static let removalPatienceMs = 60_000
 
   /// False also if there is no such table.
   private func isStrong(_ table: String) async throws(CallError) -> Bool {
@@ -11,17 +12,18 @@ extension DynamoClient {
   }
 
   /// Returns when the table is active here and in the regions of `others`. A strong table is left as it is.
-  package func makeStrong(_ table: String, with others: [DynamoClient]) async throws(CallError) {
+  package func makeStrong(_ table: String, with others: [DynamoClient], progress: WaitProgress = { _ in })
+    async throws(CallError)
+  {
     guard try await !isStrong(table) else { return }
+    try await wait(for: table, toBe: ["ACTIVE"], Self.tablePatienceMs, progress)
     let request = JSONValue.members([
       "TableName": .text(table), "MultiRegionConsistency": .text("STRONG"),
       "ReplicaUpdates": Self.updates("Create", others.map(\.region)),
     ])
     _ = try await call("UpdateTable", body: request.serialized)
     for client in others + [self] {
-      try await client.wait("the table \(table) did not become active in \(client.region)", Self.strongTimeoutMs) {
-        (client) async throws(CallError) in try await client.tableStatus(table) == "ACTIVE"
-      }
+      try await client.wait(for: table, toBe: ["ACTIVE"], Self.tablePatienceMs, progress)
     }
   }
 
@@ -32,8 +34,10 @@ extension DynamoClient {
     let others = replicas.compactMap { $0["RegionName"]?.text }.filter { $0 != region }
     let request = JSONValue.members(["TableName": .text(table), "ReplicaUpdates": Self.updates("Delete", others)])
     _ = try await call("UpdateTable", body: request.serialized)
-    try await wait("the replicas of \(table) did not leave", Self.strongTimeoutMs) { (client) async throws(CallError) in
-      let now = try await client.description(of: table)
+    let unreported: WaitProgress = { _ in }
+    try await wait(for: "the replicas of \(table) to leave", Self.removalPatienceMs, unreported) {
+      () async throws(CallError) in
+      let now = try await description(of: table)
       return now["MultiRegionConsistency"]?.text != "STRONG" && now["TableStatus"]?.text == "ACTIVE"
     }
   }

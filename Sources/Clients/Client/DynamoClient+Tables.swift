@@ -18,7 +18,11 @@ extension DynamoClient {
   }
 
   /// Makes a replica of a table in another region and waits until it is active.
-  public func createReplica(of table: String, in region: String, timeoutMs: Int = 60_000) async throws(CallError) {
+  public func createReplica(
+    of table: String, in region: String, timeoutMs: Int = replicaPatienceMs, progress: WaitProgress = { _ in }
+  ) async throws(CallError) {
+    // A table that is being updated serves, but takes no other change.
+    try await wait(for: table, toBe: ["ACTIVE"], timeoutMs, progress)
     var body = JSONWriter()
     body.beginObject()
     body.key("TableName")
@@ -34,8 +38,9 @@ extension DynamoClient {
     body.endArray()
     body.endObject()
     _ = try await call("UpdateTable", body: body.bytes)
-    try await wait("the replica of \(table) in \(region) did not become active", timeoutMs) {
-      (client) async throws(CallError) in try await client.replicaStatus(table, in: region) == "ACTIVE"
+    try await wait(for: "the replica of \(table) to become active in \(region)", timeoutMs, progress) {
+      () async throws(CallError) in
+      try Self.hasReached(["ACTIVE"], try await replicaStatus(table, in: region), of: "The replica in \(region)")
     }
   }
 
@@ -54,29 +59,17 @@ extension DynamoClient {
     return body.bytes
   }
 
-  func wait(
-    _ failure: String, _ timeoutMs: Int, until condition: (DynamoClient) async throws(CallError) -> Bool
-  ) async throws(CallError) {
-    let deadline = ContinuousClock.now + .milliseconds(timeoutMs)
-    while try await !condition(self) {
-      guard ContinuousClock.now < deadline, !Task.isCancelled else {
-        throw .transport(TransportFailure(.timeout, "\(failure) in \(timeoutMs) ms"))
-      }
-      try? await TaskTimer.sleep(for: .milliseconds(5))
-    }
-  }
-
-  /// Makes a table from a `CreateTable` request and waits until it is active; a table of that name that exists already
+  /// Makes a table from a `CreateTable` request and waits until it serves; a table of that name that exists already
   /// is left as it is.
-  public func createTable(named table: String, request: [UInt8], timeoutMs: Int = 30_000) async throws(CallError) {
+  public func createTable(
+    named table: String, request: [UInt8], timeoutMs: Int = tablePatienceMs, progress: WaitProgress = { _ in }
+  ) async throws(CallError) {
     do {
       _ = try await call("CreateTable", body: request)
     } catch {
       guard error.code == "ResourceInUseException" else { throw error }
     }
-    try await wait("the table \(table) did not become active", timeoutMs) {
-      (client) async throws(CallError) in try await client.tableStatus(table) == "ACTIVE"
-    }
+    try await wait(for: table, toBe: ["ACTIVE", "UPDATING"], timeoutMs, progress)
   }
 
   /// Returns once the service has taken the request: the table may still be on its way out.

@@ -113,8 +113,10 @@ struct RunGatewayCommand: ParsableCommand {
     }
     try process.run {
       server.isReady
-    } work: { [createTable] in
-      if createTable { try await table.create() }
+    } work: { [createTable, logger = process.logger] in
+      if createTable {
+        try await table.create { logger.notice("the table does not serve yet", metadata: ["state": "\($0)"]) }
+      }
       try await server.run()
     }
   }

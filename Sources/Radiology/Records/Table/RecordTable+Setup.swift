@@ -3,7 +3,7 @@ internal import Items
 
 extension RecordTable {
   /// Creates the table as the topology `local` has it, unless there is one.
-  package func create() async throws {
+  package func create(progress: (String) -> Void = { _ in }) async throws {
     guard let client else { return }
     func keySchema(_ names: (partition: String, sort: String)) -> String {
       """
@@ -27,7 +27,7 @@ extension RecordTable {
       "GlobalSecondaryIndexes": [\(indexes.joined(separator: ","))],
       "StreamSpecification": {"StreamEnabled": true, "StreamViewType": "NEW_AND_OLD_IMAGES"}}
       """
-    try await client.createTable(named: name, request: Array(request.utf8))
+    try await client.createTable(named: name, request: Array(request.utf8), progress: progress)
   }
 
   /// Makes the `mrn` of each profile that another application wrote lead to that profile.

@@ -106,7 +106,9 @@ public struct Preparation: Sendable {
           progress("creating the table \(table.name)")
           isNew = true
         }
-        if !table.request.isEmpty { try await client.createTable(named: table.name, request: table.request) }
+        if !table.request.isEmpty {
+          try await client.createTable(named: table.name, request: table.request, progress: progress)
+        }
       }
       prepared.tables.append(PreparedTables.Table(name: table.name, isNew: isNew))
       if isNew, !workload.namesTable { try? await TableOwnership(of: table.name, by: clients[place])?.claim() }
@@ -121,14 +123,15 @@ public struct Preparation: Sendable {
   private func replicate(_ table: String, by client: DynamoClient, _ progress: (String) -> Void) async throws {
     guard strongRegions.isEmpty else {
       progress("making \(table) strongly consistent")
-      return try await client.makeStrong(table, with: strongRegions.filter { $0.region != client.region })
+      return try await client.makeStrong(
+        table, with: strongRegions.filter { $0.region != client.region }, progress: progress)
     }
     var regions = [client.region]
     for other in clients where !regions.contains(other.region) {
       regions.append(other.region)
       guard try await client.replicaStatus(table, in: other.region) == nil else { continue }
       progress("creating a replica of \(table) in \(other.region)")
-      try await client.createReplica(of: table, in: other.region)
+      try await client.createReplica(of: table, in: other.region, progress: progress)
     }
   }
 
