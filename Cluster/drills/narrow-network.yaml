@@ -3,7 +3,7 @@ title: The network is narrow
 load:
   workload: put
   set: [records=100, fieldBytes=20000]
-  rate: 40
+  rate: 25
   duration: 20s
 timeline:
   - {at: 6s, fault: rate, groups: [n1, n2, n3, c1, c2], mbit: 20, duration: 8s}
