@@ -7,9 +7,12 @@ import Testing
 
 /// The coordinator against answers written by hand: each test is one rule of routing and retrying.
 @Suite struct CoordinatorTests {
-  @Test func theEventualGetsOfATurnGoToOneNode() {
+  @Test func theEventualGetsOfATurnGoToOneNode() throws {
     var bench = Bench()
     bench.learnCatalog()
+    // Until an answer shows that the items are small, few gets are under way at once.
+    bench.coordinator.submit(.get(bench.key, consistent: false), token: 1, now: bench.now)
+    bench.answer(try #require(bench.takeRequests().first { $0.isRead(of: bench.key) }), .item(nil))
     let turns = (0..<30).map { _ in bench.nodesOfReads(inOneTurn: 10) }
     #expect(turns.allSatisfy { $0.count == 1 })
     #expect(Set(turns).count == 3)
@@ -47,7 +50,8 @@ import Testing
   }
 
   /// A request that was refused says nothing about an earlier one of the same write whose answer was lost.
-  @Test(arguments: [Refusal.overloaded, .failed("no")]) func aWriteInDoubtIsNotRefused(_ refusal: Refusal) throws {
+  @Test(arguments: [Refusal.overloaded, .failed("no"), .diskFull(of: ["n1"])])
+  func aWriteInDoubtIsNotRefused(_ refusal: Refusal) throws {
     var bench = Bench()
     bench.learnCatalog()
     bench.coordinator.submit(bench.put, token: 1, now: bench.now)

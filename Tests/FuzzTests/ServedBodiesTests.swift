@@ -11,8 +11,8 @@ struct ServedBodiesTests {
     var limits: HTTPLimits = HTTPLimits()
     limits.bodyBytesServedMax = 50_000
     let api: ModelAPI = ModelAPI()
-    let dispatcher: Dispatcher = Dispatcher(
-      service: api.dispatcher.service, bodies: ServedBodies(limits), requestID: { [] })
+    api.dispatcher.service.bodies = ServedBodies(limits)
+    let dispatcher: Dispatcher = Dispatcher(service: api.dispatcher.service, requestID: { [] })
     let head: HTTPRequestHead = HTTPRequestHead(
       version: .http1_1, method: .POST, uri: "/",
       headers: ["x-amz-target": "DynamoDB_20120810.ListTables", "content-encoding": "gzip"])

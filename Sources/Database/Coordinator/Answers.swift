@@ -14,6 +14,7 @@ extension Coordinator {
       refused(refusal, call, by: Leader(node: node, term: response.term, isCertain: true), now: now)
       return
     }
+    note(answer, to: call, now: now)
     if !call.isEventual { learn(Leader(node: node, term: response.term, isCertain: true), of: call.shard) }
     switch call.stage {
     case .single: single(answer, by: NodeInTerm(node: node, term: response.term), call, now: now)
@@ -141,6 +142,8 @@ extension Coordinator {
       learn(replica, of: call.shard)
       expired(timeMs, call, now: now)
     case .overloaded: refused(call, .overloaded, isFinal: false, now: now)
+    case .failed(let text) where refusal.isDiskFull:
+      refused(call, .throttled("\(text) The request had no effect."), isFinal: false, now: now)
     case .failed(let text): refused(call, .failed(text), isFinal: false, now: now)
     case .unknownTable: refused(call, .unknownTable, isFinal: true, now: now)
     // Decided by the shard itself, which has seen to it that no other request for this change says otherwise.

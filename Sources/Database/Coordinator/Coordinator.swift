@@ -43,6 +43,8 @@ public final class Coordinator {
   /// When the first link came up.
   private(set) var connectedAt: Instant?
   var links: [NodeLink]
+  var windows: [Window] = []
+  var answerSizes = AnswerSizes()
   var outcomes: [(token: UInt64, outcome: CallOutcome)] = []
   /// The node that got the last eventual get of this turn.
   var readerOfTurn: NodeID?
@@ -162,7 +164,7 @@ public final class Coordinator {
     links[position].isUp = true
     links[position].heardAt = now
     links[position].avoidedUntil = .zero
-    detours.forget { $0 == node }
+    detours.linkUp(node)
     connectedAt = connectedAt ?? now
     compareClocks(now: now)
     if catalog.version == 0 || holdsCalls { askForCatalog(now: now) }
@@ -224,6 +226,7 @@ public final class Coordinator {
     }
     if hasNewSplits { followSplits(now: now) }
     sendToFound(now: now)
+    sendQueued(now: now)
     advanceProcedures(now: now)
   }
 
@@ -249,6 +252,8 @@ public final class Coordinator {
     tickProcedures(now: now)
     retryWaiting(now: now, all: false)
     giveUpAttempts(now: now)
+    refuseSurplus(now: now)
+    sendQueued(now: now)
     if now >= roundAt {
       roundAt = now + .milliseconds(Detours<NodeID>.roundMs)
       pingDoubtedNodes(now: now)
@@ -314,13 +319,14 @@ public final class Coordinator {
     leaders[call.shard].map { $0.isCertain && $0.node != call.sentTo } ?? false
   }
 
-  /// A node that many ask for long pages is slow with each, and to ask again would only add to its work. It answers others
+  /// A node that many ask for long pages or large items is slow with each, and to ask again would only add to its work. It answers others
   /// meanwhile, unlike one that stands still or is cut off.
   private func isStillServed(_ call: PendingCall, renewals: Int, now: Instant) -> Bool {
     guard let link = links.first(where: { $0.node == call.firstHop }), call.isEventual || !knowsOtherLeader(than: call)
     else { return false }
     if now < link.slowUntil { return true }
-    return call.isPage && renewals < Self.renewalsMax && now.since(link.heardAt) < configuration.attemptTimeout
+    let mayTakeLong = call.isPage || call.charge?.isKnownLarge == true
+    return mayTakeLong && renewals < Self.renewalsMax && now.since(link.heardAt) < configuration.attemptTimeout
   }
 
   private static let renewalsMax = 3

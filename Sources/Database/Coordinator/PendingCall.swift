@@ -30,6 +30,8 @@ final class PendingCall {
   var sentTo: NodeID?
   /// The node on whose link that request left: ``sentTo``, or its relay.
   var firstHop: NodeID?
+  /// Nil unless a request is under way.
+  var charge: Coordinator.Charge?
   /// Nil if the coordinator numbers the change.
   var callerNumber: CallerNumber?
   /// Given when a change is first sent, and kept when it is sent again.

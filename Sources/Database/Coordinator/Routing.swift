@@ -5,8 +5,10 @@ import Messages
 
 /// Which replica a request goes to, and what follows when it cannot answer.
 extension Coordinator {
-  func send(_ token: UInt64, now: Instant) {
+  /// - Parameter turn: the window that lets the call through after it has queued.
+  func send(_ token: UInt64, now: Instant, turn: Int? = nil) {
     guard let call = calls[token] else { return }
+    endCharge(of: call)
     guard let shard = shard(for: call) else {
       wait(token, now: now)
       return
@@ -23,7 +25,9 @@ extension Coordinator {
       return
     }
     let lags = mayLag(call, now: now)
-    guard let node = lags ? replica(of: shard, for: call, now: now) : target(for: shard) else {
+    // Another choice would move the whole queue to the next node.
+    let awaited = turn.map(node(ofWindow:)).flatMap { isSound($0, now: now) ? $0 : nil }
+    guard let node = lags ? awaited ?? replica(of: shard, for: call, now: now) : target(for: shard) else {
       wait(token, now: now)
       return
     }
@@ -32,6 +36,11 @@ extension Coordinator {
       holdBack(token, for: shard)
       return
     }
+    let charge = charge(for: call, to: node)
+    // Others wait for the call that looks for their leader.
+    let isScout = !lags && leaders[shard]?.isCertain != true
+    if !isScout, queues(call, charge, turn: turn, now: now) { return }
+    begin(charge, for: call)
     if call.changesState { stamp(call, now: now) }
     let operation: Operation
     if case .scan(let rest, _) = call.stage {
@@ -166,6 +175,7 @@ extension Coordinator {
   /// The call has no request any more; false if there is no such call.
   private func withdraw(_ token: UInt64) -> Bool {
     guard let call = calls[token] else { return false }
+    endCharge(of: call)
     call.request = nil
     call.sentTo = nil
     return true
@@ -249,7 +259,10 @@ extension Coordinator {
 
   func finish(_ token: UInt64, _ outcome: CallOutcome) {
     if case .failed(.outcomeUnknown) = outcome { Probes.hit(.outcomeStaysUnknown) }
-    if let stamp = calls.removeValue(forKey: token)?.stamp { numbers.settle(stamp) }
+    if let call = calls.removeValue(forKey: token) {
+      endCharge(of: call)
+      if let stamp = call.stamp { numbers.settle(stamp) }
+    }
     guard token < RunningProcedures.stepTokensStart else { return procedures.stepEnded(token, outcome) }
     outcomes.append((token, outcome))
   }

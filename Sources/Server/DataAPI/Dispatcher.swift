@@ -23,12 +23,11 @@ final class Dispatcher: HTTPResponder {
   let requestID: () -> [UInt8]
   /// What a packed body may unpack to.
   private let bodyBytesMax: Int
-  private let bodies: ServedBodies
   /// Comparing a header is quicker than hashing it.
   private var lastTarget: (header: String, meaning: OperationName.Target) = ("", .unknown)
 
   init(
-    service: Service, bodyBytesMax: Int = HTTPLimits().bodyBytesMax, bodies: ServedBodies = ServedBodies(HTTPLimits()),
+    service: Service, bodyBytesMax: Int = HTTPLimits().bodyBytesMax,
     regions: (others: OtherRegions, loop: any EventLoop)? = nil,
     interception: (interceptor: any CallInterceptor, loop: any EventLoop)? = nil, gate: (any AccessGate)? = nil,
     tracer: (any RequestTracer)? = nil, names: ProcessNames = ProcessNames(), imitatesLocal: Bool = false,
@@ -44,7 +43,6 @@ final class Dispatcher: HTTPResponder {
     self.interception = interception
     interceptorSwitch = interception?.interceptor.activity
     self.bodyBytesMax = bodyBytesMax
-    self.bodies = bodies
     self.requestID = requestID
   }
 
@@ -158,7 +156,7 @@ final class Dispatcher: HTTPResponder {
     }
     switch meaning(of: target) {
     case .served(let operation) where request.body.readableBytes >= ServedBodies.countedBytesMin:
-      guard let counted = bodies.admit(request.body.readableBytes, reply) else {
+      guard let counted = service.bodies.admit(request.body.readableBytes, reply) else {
         return exchange(operation, request, reply).fail(.overloaded)
       }
       run(operation, request, warden, counted)

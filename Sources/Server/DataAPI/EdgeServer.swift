@@ -68,12 +68,13 @@ public final class EdgeServer: Sendable {
       service.warnOnce = { text in if warnings.withLock({ $0.insert(text).inserted }) { warn(text) } }
       service.quorumRegions = configuration.quorumRegions
       service.enforcesQuotas = !configuration.imitatesLocal
+      service.bodies = bodies
       service.transitions = transitions
       service.awaitsNewIndexes = configuration.awaitsNewIndexes
       service.backsUp = configuration.backsUp
       service.ignoresRegions = configuration.ignoresRegions
       let dispatcher = Dispatcher(
-        service: service, bodyBytesMax: bodyBytesMax, bodies: bodies, regions: regions.map { ($0, eventLoop) },
+        service: service, bodyBytesMax: bodyBytesMax, regions: regions.map { ($0, eventLoop) },
         interception: interceptor.map { ($0, eventLoop) }, gate: makeGate?(service, eventLoop, index),
         tracer: tracer, names: configuration.names, imitatesLocal: configuration.imitatesLocal,
         requestID: { [unowned loop] in loop.requestID() })

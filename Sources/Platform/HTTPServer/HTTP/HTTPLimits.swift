@@ -7,7 +7,7 @@ public struct HTTPLimits: Sendable {
   public var bodyBytesMax = 16 << 20
   /// Bodies of all connections together that are being received or served; beyond it requests are refused.
   public var bodyBytesInFlightMax = 512 << 20
-  /// Large bodies that operations work on, after decompression; beyond it further large ones are refused.
+  /// Large bodies and fetched items that operations work on, after decompression; beyond it further large ones are refused.
   public var bodyBytesServedMax: Int = 256 << 20
   /// Answers of all connections together that clients have not taken. Beyond it, requests that may have long answers are
   /// refused.

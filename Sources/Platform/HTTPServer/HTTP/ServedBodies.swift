@@ -1,7 +1,7 @@
 internal import Synchronization
 
-/// Bounds the large request bodies that the operations of all loops work on. Connections cannot count them: they see a
-/// body before it is decompressed, and its operation goes on when the client has left.
+/// Bounds the large request bodies and fetched items that the operations of all loops work on. Connections cannot count them:
+/// they see a body before it is decompressed, and its operation goes on when the client has left.
 package final class ServedBodies: Sendable {
   /// The bounds on the number of requests and calls suffice for smaller ones.
   package static let countedBytesMin: Int = 16 << 10
@@ -13,11 +13,19 @@ package final class ServedBodies: Sendable {
 
   /// Returns the reply that gives the bytes back, or nil if there is no room for them.
   package func admit(_ count: Int, _ reply: @escaping (HTTPAnswer) -> Void) -> ((HTTPAnswer) -> Void)? {
-    guard bytes.load(ordering: .relaxed) + count <= bytesMax else { return nil }
-    bytes.wrappingAdd(count, ordering: .relaxed)
+    guard take(count) else { return nil }
     return { [self] answer in
-      bytes.wrappingSubtract(count, ordering: .relaxed)
+      giveBack(count)
       reply(answer)
     }
   }
+
+  /// False if there is no room for so many bytes.
+  package func take(_ count: Int) -> Bool {
+    guard bytes.load(ordering: .relaxed) + count <= bytesMax else { return false }
+    bytes.wrappingAdd(count, ordering: .relaxed)
+    return true
+  }
+
+  package func giveBack(_ count: Int) { bytes.wrappingSubtract(count, ordering: .relaxed) }
 }

@@ -24,6 +24,8 @@ package protocol CallTarget: AnyObject {
   func storedName(_ shown: String) -> String
   /// The client's name for a table of the catalog; nil if it belongs to another access key.
   func shownName(_ stored: String) -> String?
+  /// The usual size of a table's items. Nil if it is unknown, or if all calls of an operation must come at once.
+  func usualItemBytes(of table: TableID) -> Int?
   /// `completion` runs once, on the loop, not before this returns.
   func submit(_ call: Call, _ completion: @escaping (CallOutcome) -> Void)
   func transact(_ transaction: SubmittedTransaction, _ completion: @escaping (CallOutcome) -> Void)
@@ -33,6 +35,8 @@ extension CallTarget {
   package var catalogVersion: UInt64 { catalog.version }
 
   package var ageTimeMs: UInt64? { nil }
+
+  package func usualItemBytes(of table: TableID) -> Int? { nil }
 
   package var tableNames: [String] { catalog.tables.map(\.name) }
 

@@ -58,6 +58,8 @@ public final class CoordinatorHost: CallTarget {
 
   public var isReady: Bool { coordinator.isReady }
 
+  package func usualItemBytes(of table: TableID) -> Int? { coordinator.usualItemBytes(of: table) }
+
   package var nodesBehindCuts: [NodeID] { coordinator.nodesBehindCuts }
 
   /// `completion` runs once, on the loop, in a later turn or at the end of this one.

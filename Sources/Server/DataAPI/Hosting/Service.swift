@@ -2,6 +2,7 @@ internal import Catalog
 internal import Coordinator
 package import Environment
 internal import Expressions
+internal import HTTPServer
 internal import Items
 internal import NIOCore
 internal import Telemetry
@@ -29,6 +30,8 @@ package final class Service {
   var ignoresRegions = false
   /// The three regions that can have strong tables, or none.
   package var quorumRegions: [String] = []
+  /// Shared by all loops.
+  var bodies: ServedBodies
   let metrics: EdgeMetrics
   let longAnswers: LongAnswers
   let syntaxCache: SyntaxCache
@@ -48,6 +51,7 @@ package final class Service {
     self.clock = clock
     self.region = region
     self.metrics = metrics
+    bodies = ServedBodies(HTTPLimits())
     longAnswers = LongAnswers(clock: clock, later: later)
     syntaxCache = SyntaxCache()
   }
@@ -68,6 +72,7 @@ package final class Service {
     backsUp = service.backsUp
     ignoresRegions = service.ignoresRegions
     quorumRegions = service.quorumRegions
+    bodies = service.bodies
     metrics = service.metrics
     longAnswers = service.longAnswers
     syntaxCache = service.syntaxCache

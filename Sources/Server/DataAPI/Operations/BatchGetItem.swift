@@ -4,9 +4,6 @@ internal import Items
 internal import Messages
 
 enum BatchGetItem {
-  /// DynamoDB's bound of an answer: what does not fit is left for another request.
-  static let answerBytesMax = 16 << 20
-
   static func run(_ body: UnsafeBufferPointer<UInt8>, _ exchange: Exchange) throws(APIError) {
     let request = try BatchGetRequest.parse(body)
     for table in request.tables { try exchange.checkPlace(ofTable: table.given) }
@@ -19,22 +16,8 @@ enum BatchGetItem {
         for key in table.keys { _ = try KeyChecks.rowKey(ofKey: key, handle) }
         try table.expressions?.checkScalarKeys(handle)
       }
-      start(request, handles, exchange)
-    }
-  }
-
-  private static func start(_ request: BatchGetRequest, _ handles: [TableHandle], _ exchange: Exchange) {
-    let count = request.tables.reduce(0) { $0 + $1.keys.count }
-    let run = BatchRun(count: count, exchange) { answer(request, handles, $0.results, exchange) }
-    var position = 0
-    for table in request.tables {
-      let consistent = table.options.consistentRead
-      for key in table.keys {
-        run.perform(position, on: table.table) { (handle) throws(APIError) in
-          .get(try KeyChecks.rowKey(ofKey: key, handle), consistent: consistent)
-        }
-        position += 1
-      }
+      let fetch = BatchFetch(request, handles, exchange.service)
+      fetch.start(exchange) { answer(request, handles, $0, of: fetch, exchange) }
     }
   }
 
@@ -45,7 +28,8 @@ enum BatchGetItem {
   }
 
   private static func answer(
-    _ request: BatchGetRequest, _ handles: [TableHandle], _ results: [BatchRun.Result], _ exchange: Exchange
+    _ request: BatchGetRequest, _ handles: [TableHandle], _ results: [BatchRun.Result], of fetch: BatchFetch,
+    _ exchange: Exchange
   ) {
     let parts: [Part] = sort(request, results)
     for (part, handle) in zip(parts, handles) { exchange.warden?.noteReturned(part.items, of: handle) }
@@ -56,7 +40,7 @@ enum BatchGetItem {
     }
     exchange.service.longAnswers.write { slice in
       guard body.goOn({ slice.isOver(afterBytes: $0) }) else { return false }
-      exchange.succeed(body.writer.bytes)
+      withExtendedLifetime(fetch) { exchange.succeed(body.writer.bytes) }
       return true
     }
   }
@@ -124,12 +108,10 @@ enum BatchGetItem {
 
   private static func sort(_ request: BatchGetRequest, _ results: [BatchRun.Result]) -> [Part] {
     var position = 0
-    var bytes = 0
     return request.tables.map { table in
       var part = Part()
       for key in table.keys {
-        if case .done(.item(let item)) = results[position], bytes + (item?.bytes.count ?? 0) <= answerBytesMax {
-          bytes += item?.bytes.count ?? 0
+        if case .done(.item(let item)) = results[position] {
           if let item { part.items.append(item) }
           part.units += ConsumedCapacity.read(
             bytes: item?.sizeBytes ?? 0, consistent: table.options.consistentRead)

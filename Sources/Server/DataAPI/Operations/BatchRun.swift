@@ -1,7 +1,7 @@
 internal import Coordinator
 internal import Messages
 
-/// The calls of a batch: all at once, the answer when the last has its outcome.
+/// The calls of a batch: the answer comes when the last has its outcome.
 final class BatchRun {
   enum Result {
     case pending
@@ -15,6 +15,8 @@ final class BatchRun {
   private var failure: APIError?
   private let completion: (BatchRun) -> Void
   private let exchange: Exchange
+  /// Sees each call's result first. It may replace the result, and start or skip other calls.
+  var review: ((Result, BatchRun) -> Result)?
 
   init(count: Int, _ exchange: Exchange, completion: @escaping (BatchRun) -> Void) {
     results = Array(repeating: .pending, count: count)
@@ -27,15 +29,20 @@ final class BatchRun {
     _ position: Int, on table: String, build: @escaping (TableHandle) throws(APIError) -> Call
   ) {
     exchange.perform(on: table, build: build) { [self] outcome, _ in
-      finish(position, .done(outcome))
+      finishCall(position, .done(outcome))
     } failed: { [self] error in
       // A part whose outcome is unknown must not be called unprocessed: then the client would believe it undone.
       let isRetryable = [.throttling, .serviceUnavailable, .transactionConflict, .replicatedWriteConflict].contains(
         error.kind)
       if !isRetryable, failure == nil || failure?.kind == .validation { failure = error }
-      finish(position, .unprocessed(error))
+      finishCall(position, .unprocessed(error))
     }
   }
+
+  /// Leaves a part to the client's next request.
+  func skip(_ position: Int) { finish(position, .unprocessed(.overloaded)) }
+
+  private func finishCall(_ position: Int, _ result: Result) { finish(position, review?(result, self) ?? result) }
 
   private func finish(_ position: Int, _ result: Result) {
     results[position] = result

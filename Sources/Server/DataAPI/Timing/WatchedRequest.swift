@@ -32,6 +32,8 @@ final class WatchedRequest: CallTarget {
   var isReady: Bool { host.isReady }
   var ageTimeMs: UInt64? { host.ageTimeMs }
 
+  func usualItemBytes(of table: TableID) -> Int? { host.usualItemBytes(of: table) }
+
   func submit(_ call: Call, _ completion: @escaping (CallOutcome) -> Void) {
     let submittedAt = clock.now
     host.submitTraced(call) { [self] outcome, attempts in

@@ -1,0 +1,108 @@
+import Bytes
+import Environment
+import Items
+public import Messages
+
+/// Admits requests by their bytes (docs/internals/requests.md).
+///
+/// Each link has two windows, one for small requests and one for large ones. So small ones never wait for large ones here.
+extension Coordinator {
+  /// What a request counts in a window while it is under way.
+  struct Charge {
+    let window: Int
+    let bytes: Int
+    /// False if its table has not answered yet, although it then counts as large.
+    let isKnownLarge: Bool
+  }
+
+  /// Stands for the work that every request makes, so that a window holds 512 small ones.
+  private static let requestBytes = 4 << 10
+  private static let largeBytesMin = 16 << 10
+
+  /// The usual size of the table's items, as gets have shown it; nil before the first one.
+  public func usualItemBytes(of table: TableID) -> Int? { answerSizes.average(.item, of: table) }
+
+  func charge(for call: PendingCall, to node: NodeID) -> Charge {
+    let known: Int? =
+      if let (kind, table) = call.sizedAnswer { answerSizes.average(kind, of: table) } else { call.bytesCarried }
+    let bytes = known ?? ItemSize.bytesMax
+    let isLarge = bytes >= Self.largeBytesMin
+    let window = 2 * (link(to: node) ?? 0) + (isLarge ? 1 : 0)
+    while windows.count <= window { windows.append(Window()) }
+    return Charge(window: window, bytes: Self.requestBytes + bytes, isKnownLarge: isLarge && known != nil)
+  }
+
+  /// Queues the call if its window is full or others wait for it.
+  ///
+  /// - Parameter turn: the window that has just let the call through.
+  func queues(_ call: PendingCall, _ charge: Charge, turn: Int?, now: Instant) -> Bool {
+    guard turn != charge.window, !windows[charge.window].hasRoom || windows[charge.window].hasQueue else {
+      return false
+    }
+    // A change in doubt could not be refused. Steps of transactions hold locks that others wait for.
+    guard let table = call.table, !call.isInDoubt else { return false }
+    call.request = nil
+    call.sentTo = nil
+    windows[charge.window].append(call, bytes: charge.bytes, of: table, now: now)
+    return true
+  }
+
+  func begin(_ charge: Charge, for call: PendingCall) {
+    windows[charge.window].sent(bytes: charge.bytes)
+    call.charge = charge
+  }
+
+  func endCharge(of call: PendingCall) {
+    if let charge = call.charge.take() { windows[charge.window].ended(bytes: charge.bytes) }
+  }
+
+  func note(_ answer: Answer, to call: PendingCall, now: Instant) {
+    if let charge = call.charge { windows[charge.window].answered(now: now) }
+    if let (kind, table) = call.sizedAnswer { answerSizes.note(answer, kind, of: table) }
+  }
+
+  func sendQueued(now: Instant) {
+    for window in windows.indices where windows[window].hasQueue {
+      while let call = windows[window].takeNext() {
+        if calls[call.token] === call { send(call.token, now: now, turn: window) }
+      }
+    }
+  }
+
+  func refuseSurplus(now: Instant) {
+    for window in windows.indices where windows[window].hasQueue {
+      for call in windows[window].takeSurplus(now: now) where calls[call.token] === call {
+        finish(call.token, .failed(.overloaded))
+      }
+    }
+  }
+
+  func node(ofWindow window: Int) -> NodeID { links[window / 2].node }
+}
+
+extension PendingCall {
+  /// Nil unless it reads or writes a table for a client.
+  fileprivate var table: TableID? {
+    if case .write(let write) = call { return write.key.table }
+    return sizedAnswer?.table
+  }
+
+  /// Nil if the request itself tells how large its work is.
+  fileprivate var sizedAnswer: (kind: AnswerSizes.Kind, table: TableID)? {
+    switch call {
+    case .get(let key, _): (.item, key.table)
+    case .query(let range), .scan(let range): (.page, range.lower.table)
+    case .stream(let read, _): (.streamPage, read.table)
+    case .write(let write): if case .update = write.action { (.update, write.key.table) } else { nil }
+    default: nil
+    }
+  }
+
+  fileprivate var bytesCarried: Int {
+    switch call {
+    case .write(let write): if case .put(let item) = write.action { item.bytes.count } else { 0 }
+    case .step(let step): step.request.bytesCarried
+    default: 0
+    }
+  }
+}
