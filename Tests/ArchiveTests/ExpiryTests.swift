@@ -48,6 +48,19 @@ import Testing
     #expect(model.store.objects.isEmpty)
   }
 
+  @Test func nothingExpiresWhileABackupOfTheCatalogIsNotListed() throws {
+    let objects = model.store.objects.count
+    var catalog = model.catalog
+    _ = catalog.apply(.changeBackups(.create(id: "away", name: "away", table: model.table.id, atMs: model.nowMs)))
+    let size = TableSize(rows: 1, bytes: 1)
+    let step = ArchiveChange(.complete(backup: "away", size: size), of: model.id, table: model.table.id)
+    _ = catalog.apply(.changeArchive(step))
+    #expect(throws: ArchiveError.self) { try expire(in: catalog) }
+    #expect(model.store.objects.count == objects)
+    try model.backUp("away")
+    #expect(try expire(in: catalog).objects > 0)
+  }
+
   @Test func aNewClusterKeepsALostOneWholeFor35Days() throws {
     var catalog = Catalog()
     #expect(try expire(afterDays: 100, in: catalog).objects == 0)

@@ -24,6 +24,20 @@ extension TestNode {
 @Suite struct CompactionTests {
   private let text = Array("a deleted patient".utf8)
 
+  /// The log no longer has what the store holds, so its files may be the last copy.
+  @Test func aStoreWithoutItsFileCurrentIsKept() throws {
+    let node = TestNode()
+    try node.start()
+    let table = try node.makeTable()
+    #expect(node.ask(.write(.put(table, "k", text)))?.isWritten == true)
+    node.compact()
+    for _ in 0..<50 where node.phase != .done { node.run(ticks: 20) }
+    node.kill()
+    try node.disk.remove("/data/shard-1/CURRENT")
+    try node.start()
+    #expect(node.running.damage.map(\.shard) == [ShardID(1)] && node.holds(text))
+  }
+
   @Test func aLaggingFollowerCompactsOnlyAfterTheDeletes() throws {
     let cluster = TestCluster()
     try cluster.start()

@@ -60,15 +60,19 @@ final class OpenFolder {
       guard let entry: UnsafeMutablePointer<dirent> = readdir(stream) else { break }
       let start: UnsafeRawPointer = UnsafeRawPointer(entry) + MemoryLayout<dirent>.offset(of: \.d_name)!
       let name: String = String(cString: start.assumingMemoryBound(to: CChar.self))
-      if name != "." && name != ".." { names.append(isFolder(name, Int(entry.pointee.d_type)) ? name + "/" : name) }
+      if name != "." && name != ".." { names.append(try isFolder(name, Int(entry.pointee.d_type)) ? name + "/" : name) }
     }
     if errno != 0 { throw .system("list", path) }
     return names
   }
 
-  private func isFolder(_ name: String, _ type: Int) -> Bool {
+  private func isFolder(_ name: String, _ type: Int) throws(ObjectStoreError) -> Bool {
     guard type == Int(DT_UNKNOWN) else { return type == Int(DT_DIR) }
-    return (try? status(of: name)).map { $0.st_mode & S_IFMT == S_IFDIR } ?? false
+    do { return try status(of: name).st_mode & S_IFMT == S_IFDIR } catch {
+      // Another error would hide a whole folder from the listing.
+      guard error.kind == .notFound else { throw error }
+      return false
+    }
   }
 }
 

@@ -138,6 +138,10 @@ struct NodeOpening {
     guard let found = recovery.groups.first(where: { $0.group == group })?.log else {
       return "The node's log has no record of this replica."
     }
+    // Opening would take the store's files for the remains of a crash, and remove them.
+    if found.compacted.index > 0, try !maker.disk.exists("\(maker.directory(of: group))/CURRENT") {
+      return "Its store lacks the file CURRENT."
+    }
     do {
       let store = try maker.openStore(group, seed: random.next())
       let log = try journal.finishSwitch(of: group, to: store, found)

@@ -236,7 +236,9 @@ extension LinkSession {
     guard headers[":status"] == "200" else {
       phase = .over
       let status = headers[":status"].flatMap { Int($0) } ?? 0
-      received.opening = .refused(status: status, reason: headers["gantry-reason"] ?? "no reason given")
+      // A node acts on some of Gantry's statuses, even by ending. A proxy or a stranger may answer with the same numbers.
+      let stranger = Opening.refused(status: HandshakeStatus.malformed, reason: "another program answers \(status)")
+      received.opening = headers["gantry-reason"].map { .refused(status: status, reason: $0) } ?? stranger
       return
     }
     guard let peer = Handshake(headers) else {

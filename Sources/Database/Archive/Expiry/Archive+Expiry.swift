@@ -62,10 +62,13 @@ private struct ExpiryRun {
     }
   }
 
+  /// A listing that lacks a backup of the catalog does not prove that nothing needs its objects.
   private mutating func pinBackups() throws {
+    var unseen = catalog.backups.filter { $0.status == .available && $0.expiresAtMs ?? .max >= nowMs }.map(\.id)
     var listing: Listing = Listing(archive, ObjectNames.backups)
     while let object: StoredObject = try listing.next() {
       guard let id: ArchiveID = ObjectNames.archive(ofManifest: object.name) else { continue }
+      unseen.removeAll { object.name.hasPrefix(ObjectNames.backup($0)) }
       do {
         let manifest: Manifest = try archive.read(object.name, Manifest.init(from:))
         if manifest.backup.expiresAtMs ?? .max < nowMs, catalog.backup(manifest.backup.id) == nil {
@@ -80,6 +83,9 @@ private struct ExpiryRun {
         needed[id, default: NeededObjects()].isEverything = true
       }
     }
+    guard let missing = unseen.first else { return }
+    throw ArchiveError(
+      .unavailable, "The archive lacks backup \(missing), so nothing expires. Bring it back, or delete it.")
   }
 
   /// An incremental export reads on from its first point, so later objects stay too.
