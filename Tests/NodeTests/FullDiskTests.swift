@@ -230,6 +230,7 @@ import Testing
     }
     #expect(node.failure == nil)
     #expect(node.running.journal.isNoSpace)
+    #expect(node.ask(.write(.put(table, "next"))) == .refused(.diskFull(of: ["node 1"])))
     node.disk.beforeOperation = nil
     node.run(ticks: 500)
     #expect(node.ask(.write(.put(table, "late")))?.isWritten == true)

@@ -104,6 +104,7 @@ final class IOFaultCluster {
     let answer = node.answers[request] ?? lastAnswers[request]
     switch answer {
     case .refused(.notLeader), .refused(.overloaded): return true
+    case .refused(let refusal) where refusal.isDiskFull: return true
     case .refused(.failed):
       // Whoever runs the node looks at it.
       if node.id == victim.id && mayBeUnreadable && node.node != nil { stopVictim("\(operation): \(answer!)") }

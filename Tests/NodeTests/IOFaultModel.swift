@@ -116,11 +116,8 @@ struct FaultModel {
     case nil, .refused(.outcomeUnknown):
       possible[operation.key].formUnion(before.map(operation.after))
       return nil
-    case .refused(.failed):
-      failed += 1
-      return nil
-    case .refused:
-      refused += 1
+    case .refused(let refusal):
+      if case .failed = refusal, !refusal.isDiskFull { failed += 1 } else { refused += 1 }
       return nil
     case .item(let item) where operation.action == .read:
       guard let read = decode(item), before.contains(read) else { return wrong(operation, item) }

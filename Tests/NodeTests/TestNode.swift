@@ -30,6 +30,8 @@ final class TestNode {
   private(set) var answers: [UInt64: Answer] = [:]
   /// What the node sent and nobody delivered yet.
   var consensus: [(node: NodeID, frame: ConsensusFrame)] = []
+  /// Sees all that goes out on consensus connections, also pulses.
+  var onFrame: ((NodeID, [UInt8]) -> Void)?
   var bulk: [(node: NodeID, bytes: [UInt8])] = []
   var requests: [(node: NodeID, requests: [Request])] = []
   var responses: [(connection: UInt64, responses: [Response])] = []
@@ -121,6 +123,7 @@ final class TestNode {
     notices += effects.notices
     for (to, bytes, _) in effects.consensus {
       if let frame = try? ConsensusFrame(bytes) { consensus.append((to, frame)) }
+      onFrame?(to, bytes)
     }
     bulk += effects.bulk
     requests += effects.requests

@@ -62,7 +62,7 @@ public enum CallFailure: Equatable, Sendable {
   case outcomeUnknown
   /// A queue is full; the call had no effect.
   case overloaded
-  /// A capacity limit or an error rule refused the call, as the text says; the call had no effect.
+  /// A capacity limit, an error rule or a full disk refused the call, as the text says; the call had no effect.
   case throttled(String)
   /// No leader answered in time; the call had no effect. The text says what was waited for.
   case unavailable(String)

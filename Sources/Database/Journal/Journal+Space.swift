@@ -161,7 +161,8 @@ extension Journal {
       }
       if !isNoSpace { return .create }
     }
-    if free.count > configuration.freeSegmentsMax, let segment = free.popLast() { return .delete(segment) }
+    let freeSegmentsMax: Int = keepsFreeSegments ? configuration.freeSegmentsMax : 0
+    if free.count > freeSegmentsMax, let segment = free.popLast() { return .delete(segment) }
     return surplusSpare().map { .delete($0) }
   }
 

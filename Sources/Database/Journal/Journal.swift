@@ -66,6 +66,8 @@ public final class Journal {
   /// appends entries only as far as ``keepsReserve(adding:payloadBytes:)`` allows: what is left then is for votes,
   /// truncation and hand-over.
   public internal(set) var isNoSpace = false
+  /// False: dropped segments that no spare is made of are deleted, because others need their space.
+  public var keepsFreeSegments = true
   /// Whether even a segment that is there already could not be had; asked again by ``retryAllocation()``.
   var isReuseRefused = false
 

@@ -46,7 +46,7 @@ public final class Node {
 
   /// Every service, in the order in which the node calls them.
   private lazy var services: [any NodeService] = [
-    feeds, indexes, regions, expiry, shardTimes, sizes, requests, tables, membership, balance, scrub, storage,
+    feeds, indexes, regions, expiry, shardTimes, sizes, requests, tables, membership, balance, scrub, space, storage,
     compaction, caches, snapshots, streams, fitness, log, clocks, relays, checksums, losses, identity, ancestors,
     TransactionService(self, firstRequest: firstRequest), TransactionAging(self), cuts, archiveWriter, archiver,
     sharedCuts, archiveWatch, freshReads, StrongGate(self), splits, AutomaticSplits(self, firstRequest: firstRequest),
@@ -64,6 +64,7 @@ public final class Node {
   private lazy var balance = BalanceService(self)
   private(set) lazy var repair = RepairService(self, firstRequest: firstRequest)
   private(set) lazy var scrub = ScrubService(self)
+  private(set) lazy var space = SpaceService(self)
   private(set) lazy var storage = StorageService(self)
   private(set) lazy var compaction = CompactionService(self)
   private(set) lazy var caches = CacheBudget(self)
@@ -210,7 +211,7 @@ public final class Node {
 
   func refusal(of request: Request, _ replica: Replica) -> Answer? {
     guard replica.waitingCount < configuration.operationsMax else { return .refused(.overloaded) }
-    return request.operation.needsRoom ? log.refusal(ofWritesTo: replica) : nil
+    return request.operation.needsRoom ? log.refusal(of: request.operation, by: replica) : nil
   }
 
   func answer(_ to: ReplyTo, _ answer: Answer, term: Term = 0) {

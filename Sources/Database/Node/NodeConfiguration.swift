@@ -50,6 +50,8 @@ public struct NodeConfiguration: Sendable {
   /// Page size of databases that are made new, in bytes; nil: as ``StoreConfiguration`` has it.
   public var storePageBytes: Int?
   public var sortedFiles: SortedFileLimits = SortedFileLimits()
+  /// Tells the space of the data directory's file system, on a thread. Nil: the node keeps no ``DiskReserve``.
+  public var measureDisk: (@Sendable () -> FileSystemSpace?)?
   /// How long a leader may hold entries back, so that more travel together (``AppendPacer``); zero: not at all.
   public var appendPause: Span = .zero
   /// A group without a new entry for this long rests (``RestService``); nil: none does.

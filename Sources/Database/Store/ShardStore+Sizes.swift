@@ -9,6 +9,15 @@ extension ShardStore {
   /// The pages of the database that hold rows.
   public var databaseBytes: Int { sortedState.databaseBytes }
 
+  /// The pages of the database that hold no rows.
+  public var freePageBytes: Int { sortedState.freePageBytes }
+
+  /// About what flushes have yet to write.
+  public var unflushedBytes: Int { current.bytes + (frozen?.tree.bytes ?? 0) + appendedBytes }
+
+  /// The pages that flushes change at most if they go into the database: one for each row, however small it is.
+  public var unflushedPageBytes: Int { min((current.count + (frozen?.tree.count ?? 0)) * pageBytes, databaseBytes) }
+
   /// The size of the database's pages.
   public var pageBytes: Int { vfs?.seal.pageBytes ?? configuration.pageBytes }
 

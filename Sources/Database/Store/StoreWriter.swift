@@ -163,7 +163,11 @@ final class StoreWriter {
     if hasFailedSync { throw StoreError(.syncFailed, "a sync failed before") }
     do throws(StoreError) { try work() } catch {
       hasFailedSync = error.kind == .syncFailed
-      if error.kind == .noSpace { abandonRewrite() }
+      if error.kind == .noSpace {
+        abandonRewrite()
+        // A checkpoint gives back what the failed step has added to the log.
+        if sorted.limits.isDiskLow { hasMergedSinceCheckpoint = true }
+      }
       throw error
     }
   }
@@ -196,7 +200,7 @@ final class StoreWriter {
     if hasMergedSinceCheckpoint { try sorted.removeUnlisted() }
     var frames: Int32 = 0
     var moved: Int32 = 0
-    let mode = restart ? SQLITE_CHECKPOINT_RESTART : SQLITE_CHECKPOINT_TRUNCATE
+    let mode = restart && !sorted.limits.isDiskLow ? SQLITE_CHECKPOINT_RESTART : SQLITE_CHECKPOINT_TRUNCATE
     let code = sqlite3_wal_checkpoint_v2(connection.handle, "main", mode, &frames, &moved)
     guard code == SQLITE_OK || code == SQLITE_BUSY else { throw connection.error(code, "checkpoint") }
     Probes.hit(.storeIsCheckpointed)
@@ -211,11 +215,13 @@ final class StoreWriter {
 
   /// Removes at most `limit` rows; true where none are left.
   func deleteRange(from: [UInt8], to: [UInt8], limit: Int) throws(StoreError) -> Bool {
+    let limit: Int = min(limit, sorted.limits.removedRowsMax(pageBytes: database.files.pageBytes))
     var deleted = 0
     try commit { () throws(StoreError) in deleted = try database.deleteRange(from: from, to: to, limit: limit) }
     removalsSinceCheckpoint += 1
     // Without checkpoints, the log would grow as large as the database.
     if rewriting.isEmptied, deleted == limit { hasMergedSinceCheckpoint = true }
+    if sorted.limits.isDiskLow { hasMergedSinceCheckpoint = true }
     guard deleted < limit else { return false }
     let mayBeInRewrite = rewriting.current.map { compareBytes(from, $0.next) < 0 } ?? false
     // Rows of the range in sorted files go through the database. They come last, because they need the pages freed above.

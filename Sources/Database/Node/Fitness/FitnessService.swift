@@ -30,6 +30,10 @@ final class FitnessService: NodeService {
 
   func isAvoided(_ peer: NodeID, now: Instant) -> Bool { standing(of: peer, now: now) ?? .fit != .fit }
 
+  func peersAtReserve(now: Instant) -> Set<NodeID> {
+    Set(links.keys.lazy.filter { [links] in links[$0]?.report(now: now)?.isAtReserve == true })
+  }
+
   func received(_ frame: [UInt8], from peer: NodeID, now: Instant) {
     guard let pulse = try? Pulse(frame) else { return }
     links[peer, default: LinkGauge()].received(pulse, now: now)
@@ -48,6 +52,7 @@ final class FitnessService: NodeService {
     judge(beside: others, now: now)
     var report = FitnessReport()
     report.standing = node.isDiskFull || node.log.isLeaving ? .impaired : fitness.standing
+    report.isAtReserve = node.space.isReserveReached
     report.wantsPulses = report.standing != .fit || node.active.contains { !$0.isResting }
     report.figures = Fitness.Figures(
       syncTime: node.log.syncs.atWorst(now: now), losses: figures.losses,

@@ -5,6 +5,7 @@ import Environment
 ///
 /// ```
 /// mark | number | sent at | echo, optional | gaps | wants pulses (bool) | standing (u8) | figures, each optional
+///      | is at its disk's reserve (bool; release 0.4.0 ends before it)
 /// ```
 /// Numbers are varints, and times are nanoseconds.
 struct Pulse: Equatable {
@@ -35,6 +36,7 @@ struct Pulse: Equatable {
     optional(report.figures.syncTime?.nanoseconds)
     optional(report.figures.losses)
     optional(report.figures.roundTrip?.nanoseconds)
+    writer.bool(report.isAtReserve)
     return writer.bytes
   }
 }
@@ -54,6 +56,7 @@ extension Pulse {
     report.figures.syncTime = try reader.bool() ? Span(nanoseconds: try reader.varint()) : nil
     report.figures.losses = try reader.bool() ? try reader.varint() : nil
     report.figures.roundTrip = try reader.bool() ? Span(nanoseconds: try reader.varint()) : nil
+    if !reader.isAtEnd { report.isAtReserve = try reader.bool() }
   }
 }
 
@@ -63,4 +66,6 @@ struct FitnessReport: Equatable {
   var wantsPulses = false
   var standing = Fitness.Standing.fit
   var figures = Fitness.Figures()
+  /// As ``DiskReserve/isReached``.
+  var isAtReserve = false
 }

@@ -20,8 +20,11 @@ struct Handover {
 
   mutating func leave() { isLeaving = true }
 
-  mutating func tick(_ replicas: [Replica], isDiskFull: Bool, _ fitness: FitnessService, now: Instant) {
-    guard isLeaving || isDiskFull || fitness.impairment != nil else { return }
+  /// - Parameter isAtReserve: the node can still lead reads and deletes, so only a fit node takes over (``DiskReserve``).
+  mutating func tick(
+    _ replicas: [Replica], isDiskFull: Bool, isAtReserve: Bool, _ fitness: FitnessService, now: Instant
+  ) {
+    guard isLeaving || isDiskFull || isAtReserve || fitness.impairment != nil else { return }
     tries.removeAll { now.since($0.at) >= Self.memory }
     for replica in replicas where replica.raft.isLeader {
       if isLeaving || isDiskFull {

@@ -168,23 +168,36 @@ final class LogService: NodeService {
   /// The log or the stores cannot grow. The log's remaining space is not used for new writes.
   var isDiskFull: Bool { journal.isNoSpace || isAwaitingSpace || isWriteRefused || areStoresFull }
 
-  /// False while the disk is full, the log is behind, or the overlays hold all that they may. Writes then wait at their
-  /// clients, while votes, truncations and flushes go on.
+  /// False while the disk has no room even for deletes, the log is behind, or the overlays hold all that they may. Writes
+  /// then wait at their clients, while votes, truncations and flushes go on.
   var hasRoom: Bool {
-    !isDiskFull && journal.bytesPending <= 2 * node.configuration.journal.segmentBytes
+    if isDiskFull || node.space.isReserveSpent || node.space.awaitsFlush { return false }
+    return journal.bytesPending <= 2 * node.configuration.journal.segmentBytes
       && overlayBytes <= node.configuration.overlayBytesMax
   }
 
-  /// Why a leader takes no writes now; nil if it does.
-  func refusal(ofWritesTo replica: Replica) -> Answer? {
+  /// Why a leader does not take that write now; nil if it does.
+  func refusal(of operation: Operation, by replica: Replica) -> Answer? {
+    if hasRoom, !node.space.isAnyReserveReached { return nil }
     // A follower, or a leader that is handing over, answers `notLeader` itself: another member may have room.
-    guard replica.raft.isLeader, !hasRoom, !replica.raft.isHandingOver else { return nil }
-    // The next leader may have room. Clients retry until it takes over.
-    if isDiskFull, replica.raft.membership.voters.count > 1, handover.isHopeful(replica.group) {
-      return .refused(.notLeader(leader: nil))
+    guard replica.raft.isLeader, !replica.raft.isHandingOver else { return nil }
+    let addsData: Bool = !operation.onlyDeletes
+    var full: [NodeID] = addsData ? node.space.fullVoters(of: replica) : []
+    let isOwnDiskFull: Bool = isDiskFull || (addsData ? node.space.isReserveReached : node.space.isReserveSpent)
+    if full.isEmpty, isOwnDiskFull {
+      // The next leader may have room. Clients retry until it takes over.
+      if expectsSuccessor(replica) { return .refused(.notLeader(leader: nil)) }
+      full = [node.configuration.node]
     }
+    if full.isEmpty, hasRoom { return nil }
     Probes.hit(.writeIsRefusedForSpace)
-    return .refused(.overloaded)
+    return full.isEmpty || operation.isOfFeed ? .refused(.overloaded) : node.space.refusal(naming: full)
+  }
+
+  private func expectsSuccessor(_ replica: Replica) -> Bool {
+    let voters: [ReplicaID] = replica.raft.membership.voters
+    guard voters.count > 1, handover.isHopeful(replica.group) else { return false }
+    return isDiskFull || voters.contains { node.fitness.standing(of: $0.node, now: node.time) == .fit }
   }
 
   /// Whether a follower accepts these entries. Its limits are wider than a leader's, because it has to take refused
@@ -223,11 +236,11 @@ final class LogService: NodeService {
   }
 
   private func noticeDiskSpace() {
-    guard isDiskFull != wasDiskFull else { return }
-    wasDiskFull = isDiskFull
+    guard node.isDiskFull != wasDiskFull else { return }
+    wasDiskFull = node.isDiskFull
     node.notice(
       nil,
-      isDiskFull
+      wasDiskFull
         ? "The disk is full: this node hands over its leaderships, and replicates until its log is full too."
         : "The disk has space again.")
   }
@@ -235,7 +248,8 @@ final class LogService: NodeService {
   // MARK: Handing over
 
   private func handOver(now: Instant) {
-    handover.tick(node.replicas, isDiskFull: isDiskFull, node.fitness, now: now)
+    handover.tick(
+      node.replicas, isDiskFull: isDiskFull, isAtReserve: node.space.isReserveReached, node.fitness, now: now)
   }
 
   /// Whether the node is about to stop.
@@ -245,8 +259,8 @@ final class LogService: NodeService {
 }
 
 extension Node {
-  /// The log or the stores cannot grow: this node leads no writes.
-  public var isDiskFull: Bool { log.isDiskFull }
+  /// The log or the stores cannot grow, or only the ``DiskReserve`` is left: this node leads no writes that add data.
+  public var isDiskFull: Bool { log.isDiskFull || space.isReserveReached }
 
   /// The node is about to stop: from now on it hands over what it leads. Its owner waits for a while until
   /// ``leadsAnything`` is false.
@@ -257,5 +271,25 @@ extension Node {
 
   public var leadsAnything: Bool {
     replicas.contains { $0.raft.isLeader && $0.raft.membership.voters.count > 1 }
+  }
+}
+
+extension Operation {
+  /// Whether it may use the ``DiskReserve``.
+  fileprivate var onlyDeletes: Bool {
+    switch self {
+    case .write(let write): if case .delete = write.action { true } else { false }
+    case .index(let batch): batch.changes.allSatisfy { $0.putKey.isEmpty }
+    case .region(let batch): batch.changes.allSatisfy { $0.item == nil }
+    default: false
+    }
+  }
+
+  /// Whether another shard sends it. That shard tries again by itself, and no client reads the reason.
+  fileprivate var isOfFeed: Bool {
+    switch self {
+    case .index, .region: true
+    default: false
+    }
   }
 }

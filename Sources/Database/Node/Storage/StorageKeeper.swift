@@ -44,6 +44,8 @@ struct StorageKeeper {
   private var keeping: [Keeping]
   /// Its steps come after flushes and before merges.
   var compacting: (replica: Replica, compaction: StoreCompaction)?
+  /// Every overlay is flushed at once (``DiskReserve``).
+  var isSpaceTight = false
   /// The group of the step under way.
   private(set) var running: GroupID?
   /// Whether that step merges sorted files.
@@ -117,7 +119,7 @@ struct StorageKeeper {
       let replica = replicas[rank.position]
       let position = position(of: replica)
       guard keeping[position].retryAt <= now, !replica.isSwitching else { continue }
-      let isPressed = rank.isPinning || isCrowded
+      let isPressed = rank.isPinning || isCrowded || isSpaceTight
       if let task = task(position, replica, isPressed: isPressed, now: now) { return task }
     }
     return nil
@@ -160,13 +162,17 @@ struct StorageKeeper {
   }
 
   private func mayHaveStep(_ position: Int, _ store: ShardStore) -> Bool {
-    store.durable < store.applied || store.needsCheckpoint || !keeping[position].dropped.isEmpty
+    store.durable < store.applied || store.needsCheckpoint || store.needsReclaim || !keeping[position].dropped.isEmpty
   }
 
   private mutating func task(_ position: Int, _ replica: Replica, isPressed: Bool, now: Instant) -> Task? {
     let store = replica.store
     if store.needsCheckpoint, let job = store.checkpoint() {
       return Task(group: replica.group, step: .checkpoint, job: job)
+    }
+    // Behind flushes it would never get its turn under load. It ends with a flush itself.
+    if keeping[position].mergeRetryAt <= now, let job = store.reclaim(metadata: replica.storeMetadata()) {
+      return Task(group: replica.group, step: .merge, job: job)
     }
     if store.flushed < store.applied,
       isDue(replica, isPressed: isPressed || isRemovalLate(position, store, now: now), now: now)

@@ -43,6 +43,7 @@ final class StorageService: NodeService {
   func tick(now: Instant) {
     node.losses.dropPinnedLogs()
     let pins = boundLog()
+    keeper.isSpaceTight = node.space.isTight
     keeper.compacting = node.compaction.current
     keeper.compacting?.replica.keepActive()
     for replica in node.active { replica.store.isEmptied = replica.shard?.stage == .emptied }
@@ -61,7 +62,7 @@ final class StorageService: NodeService {
   /// Whether other work needs these lanes, or the room that they make.
   private func isWaitedFor(now: Instant) -> Bool {
     node.journal.isShortOfSpares || node.isDiskFull || node.identity.isWriting || !node.losses.lost.isEmpty
-      || node.isFetchingSnapshot || now < node.snapshots.roomWantedUntil
+      || node.isFetchingSnapshot || now < node.snapshots.roomWantedUntil || node.space.isTight
   }
 
   /// After so long without a write, nobody is expected to wait for the disk.

@@ -31,6 +31,12 @@ public struct SortedFileLimits: Sendable {
   /// A merge needs room for its rows before it can remove its inputs, and the node's other stores need some too.
   func hasRoom(forFiles bytes: Int) -> Bool { freeDiskBytes().map { $0 >= freeDiskBytesMin + 4 * bytes } ?? true }
 
+  /// SQLite's log is then kept short, and its file is emptied by each checkpoint.
+  var isDiskLow: Bool { !hasRoom(forFiles: 0) }
+
+  /// Each row that a step removes may add a page to SQLite's log. A step takes an eighth of the free space at most.
+  func removedRowsMax(pageBytes: Int) -> Int { freeDiskBytes().map { max(Int($0 / 8) / pageBytes, 1) } ?? .max }
+
   /// A small copy leaves a small reserve, so that a nearly full disk can get its space back.
   private func room(toCopy bytes: Int) -> Int { bytes + bytes / 4 + min(bytes, freeDiskBytesMin) }
 

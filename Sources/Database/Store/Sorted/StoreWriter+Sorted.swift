@@ -22,6 +22,7 @@ struct SortedState {
   var isCheckpointDue: Bool = false
   var isSparse = false
   var databaseBytes = 0
+  var freePageBytes = 0
   var edition: UInt64 = 0
 }
 
@@ -57,7 +58,7 @@ extension StoreWriter {
       isCheckpointDue: hasMergedSinceCheckpoint || !rewriting.replaced.isEmpty
         || removalsSinceCheckpoint >= Self.removalsPerCheckpoint,
       isSparse: isSparse,
-      databaseBytes: databaseBytes, edition: database.files.edition)
+      databaseBytes: databaseBytes, freePageBytes: freeBytes, edition: database.files.edition)
   }
 
   private var isMergeDue: Bool {

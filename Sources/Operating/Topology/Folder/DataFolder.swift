@@ -25,8 +25,10 @@ public struct DataFolder: Sendable {
   package static let reservedNames = ["lock", "supervisor", "state", "cluster"]
   /// The folder that commands use where no other is named.
   public static let defaultPath = ".gantry"
-  /// Below it a start is refused: the logs of three nodes alone take a good part of it.
+  /// Below it a new cluster is refused: the logs of three nodes alone take a good part of it.
   package static let freeBytesMin: UInt64 = 256 << 20
+  /// A cluster that has run has its logs. It must start on a full disk, so that data can be deleted.
+  private static let restartFreeBytesMin: UInt64 = 1 << 20
 
   /// Absolute, without symbolic links.
   public let path: String
@@ -61,10 +63,11 @@ public struct DataFolder: Sendable {
       if code == EACCES { error.message += "; run the command as the folder's owner, or use another folder (--data)" }
       throw error
     }
-    if let free = Files.freeBytes(self.path), free < Self.freeBytesMin {
+    let needed: UInt64 = Files.exists(statePath) ? Self.restartFreeBytesMin : Self.freeBytesMin
+    if let free = Files.freeBytes(self.path), free < needed {
       throw CommandError(
         "the disk of \(self.path) is full: \(free >> 20) MiB are free, a cluster needs at least "
-          + "\(Self.freeBytesMin >> 20) MiB; make room, or choose another folder with --data")
+          + "\(needed >> 20) MiB; make room, or choose another folder with --data")
     }
   }
 

@@ -211,6 +211,9 @@ private final class NodeAssembly: @unchecked Sendable {
     if settings.repairAfterSeconds > 0 { configuration.repairAfter = .seconds(UInt64(settings.repairAfterSeconds)) }
     configuration.gathersLeaders = tuning.gatherLeaders
     configuration.sortedFiles.freeDiskBytes = { [data = settings.data] in DiskSpace(of: data)?.freeBytes }
+    configuration.measureDisk = { [data = settings.data] in
+      DiskSpace(of: data).map { FileSystemSpace(sizeBytes: $0.sizeBytes, freeBytes: $0.freeBytes) }
+    }
     configuration.appendPause = .microseconds(UInt64(tuning.appendPauseUs))
     configuration.restDelay = .seconds(1)
     configuration.indexDelay = .milliseconds(UInt64(tuning.indexDelayMs))

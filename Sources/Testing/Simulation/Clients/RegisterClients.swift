@@ -250,9 +250,11 @@ final class RegisterClients {
     _ call: Call, _ client: Client, since: Instant, _ completion: @escaping (CallOutcome) -> Void
   ) {
     send(call, client.router) { [self] outcome in
-      guard case .failed(.overloaded) = outcome, cluster.now.since(since) < SimulatedRegion.patience else {
-        return completion(outcome)
+      switch outcome {
+      case .failed(.overloaded), .failed(.throttled): break
+      default: return completion(outcome)
       }
+      guard cluster.now.since(since) < SimulatedRegion.patience else { return completion(outcome) }
       cluster.schedule(after: .milliseconds(50)) { [self] in submit(call, client, since: since, completion) }
     }
   }
