@@ -4,10 +4,12 @@ import json
 import os
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 
 import boto3
 import pytest
 from clusters import BINARY, LocalCluster, gantry
+from waiting import until
 
 ITEM_BYTES = int(os.environ.get("GANTRY_COMPACTION_ITEM_BYTES", "1500"))
 ITEMS = int(os.environ.get("GANTRY_COMPACTION_MB", "6")) * 1_000_000 // ITEM_BYTES
@@ -100,3 +102,52 @@ def test_deleted_items_leave_the_files_and_their_space_returns(site):
 
     pages = up(site).get_paginator("scan").paginate(TableName="people", ConsistentRead=True)
     assert {found["id"]["S"]: found for page in pages for found in page["Items"]} == {k["id"]["S"]: k for k in kept}
+
+
+STREAMS = """
+nodeSettings: {streamBytesMax: 8388608}
+regions:
+  - {name: us-east-1, shards: 1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}
+"""
+
+
+@pytest.mark.long
+def test_a_quiet_stream_does_not_keep_the_files_of_a_busy_one(site):
+    endpoint = site.start(STREAMS)["regions"][0]["endpoint"]
+    session = boto3.Session("local", "local", region_name="us-east-1")
+    client, streams = (session.client(name, endpoint_url=endpoint) for name in ("dynamodb", "dynamodbstreams"))
+    for table in ("busy", "quiet"):
+        client.create_table(
+            TableName=table,
+            BillingMode="PAY_PER_REQUEST",
+            AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}],
+            KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}],
+            StreamSpecification={"StreamEnabled": True, "StreamViewType": "NEW_AND_OLD_IMAGES"},
+        )
+        client.get_waiter("table_exists").wait(TableName=table, WaiterConfig={"Delay": 1})
+
+    def mebibytes():
+        total = 0
+        for file in (site.data / "n1").rglob("*-rows-*"):
+            with suppress(FileNotFoundError):
+                total += file.stat().st_size
+        return total >> 20
+
+    peak, quiet = 0, []
+    for number in range(1000):
+        client.put_item(TableName="busy", Item={"id": {"S": str(number % 10)}, "note": {"S": f"{number:06}" * 50_000}})
+        if number % 50 == 0:
+            quiet.append({"id": {"S": str(number)}})
+            client.put_item(TableName="quiet", Item=quiet[-1])
+            peak = max(peak, mebibytes())
+    print(f"The stream files took {peak} MiB at most, and {mebibytes()} MiB at the end.")
+    until(lambda: mebibytes() <= 8 * 5 // 4 + 128)
+    assert compact(site.data).returncode == 0
+    print(f"After a compaction they take {mebibytes()} MiB.")
+    assert mebibytes() <= 9
+
+    arn = client.describe_table(TableName="quiet")["Table"]["LatestStreamArn"]
+    (shard,) = streams.describe_stream(StreamArn=arn)["StreamDescription"]["Shards"]
+    start = streams.get_shard_iterator(StreamArn=arn, ShardId=shard["ShardId"], ShardIteratorType="TRIM_HORIZON")
+    records = streams.get_records(ShardIterator=start["ShardIterator"])["Records"]
+    assert [record["dynamodb"]["NewImage"] for record in records] == quiet

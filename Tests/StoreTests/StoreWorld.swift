@@ -42,6 +42,8 @@ struct StoreWorld {
   static var appended: AppendedKeys {
     var keys = AppendedKeys(prefix: [0xFE], strandBytes: 2)
     keys.fileBytes = 6 << 10
+    // As earlier releases numbered them.
+    keys.numberStep = 1
     return keys
   }
 

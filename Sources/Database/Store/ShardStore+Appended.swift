@@ -70,7 +70,8 @@ extension ShardStore {
 
   /// What a flush says of the files; those without rows are taken out.
   func appendedEnd() -> AppendedEnd {
-    var end = AppendedEnd()
+    var end = AppendedEnd(packed: packedFiles)
+    packedFiles = []
     let keepsNewest = !isFlushForced || !unfinished.isEmpty
     changeIndex {
       end.dropped = $0.takeDead(keepsNewest: keepsNewest)
@@ -83,6 +84,9 @@ extension ShardStore {
   func isRemovable(_ position: Int) -> Bool {
     droppedFiles[position].isDurable && isKnownUniquelyReferenced(&droppedFiles[position].file)
   }
+
+  /// Whether a checkpoint would remove a dropped file, or allow that.
+  var hasFilesToRemove: Bool { droppedFiles.indices.contains { !droppedFiles[$0].isDurable || isRemovable($0) } }
 
   func takeRemovableFiles() -> [AppendedFile] {
     var removable: [AppendedFile] = []

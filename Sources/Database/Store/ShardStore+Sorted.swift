@@ -7,8 +7,8 @@ extension ShardStore {
     sortedState.isMergeDue || sortedState.isSparse || all && !sortedState.files.isEmpty
   }
 
-  /// Whether a checkpoint would make more durable, or finish a step of a merge.
-  public var needsCheckpoint: Bool { durable < flushed || sortedState.isCheckpointDue }
+  /// Whether a checkpoint would make more durable, finish a step of a merge, or remove files.
+  public var needsCheckpoint: Bool { durable < flushed || sortedState.isCheckpointDue || hasFilesToRemove }
 
   /// The job that does one step of a merge. Nil if none is due or a step is under way.
   ///

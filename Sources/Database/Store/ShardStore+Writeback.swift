@@ -5,11 +5,11 @@ extension ShardStore {
   /// Freezes the current generation and gives the job that commits it: rows in key order, ``applied``, and `metadata`
   /// (the caller's, as of ``applied``: the group's membership), in one transaction without a sync.
   ///
-  /// Nil while a flush is under way, or where nothing was applied since the last one. After a failed flush the job
-  /// tries the same generation again, with the metadata of that time.
+  /// Nil while a flush or a packing is under way, or where nothing was applied since the last one. After a failed flush
+  /// the job tries the same generation again, with the metadata of that time.
   public func flush(metadata: [UInt8]) -> StoreJob? {
     precondition(!isEntryOpen, "A flush starts between entries.")
-    if !runningJobs.isDisjoint(with: [.flush, .spill]) { return nil }
+    if isPacking || !runningJobs.isDisjoint(with: [.flush, .spill]) { return nil }
     guard let generation = frozen ?? freeze(metadata) else { return nil }
     let writer = openWriter
     return start(.flush) { (job: StoreJob) throws(StoreError) in
@@ -60,6 +60,8 @@ extension ShardStore {
     job.sorted = nil
     if let rows = job.newReader.take() { adopt(rows) }
     if let file = job.blanked.take() { changeIndex { $0.replace(file) } }
+    if let packed = job.packed.take() { adopt(packed) }
+    if job.kind == .merge { isPacking = false }
     if error != nil { return }
     switch job.kind {
     case .flush:

@@ -47,6 +47,12 @@ public final class ShardStore {
   var unfinished: [OverlayTree] = []
   /// Files without rows. Until the flush that dropped one is durable, a crash may bring back a commit that needs it.
   var droppedFiles: [(file: AppendedFile, isDurable: Bool)] = []
+  /// Packed files that the next flush is to name.
+  var packedFiles: [AppendedManifest.File] = []
+  /// While a job packs files, no flush may drop them or forget their floors.
+  var isPacking = false
+  /// As ``AppendedIndex/isWasteful``. The node asks in every round.
+  private(set) var isWasteful = false
   /// The generation that a flush writes, or is to write again after a failure.
   var frozen: FrozenGeneration?
   var sortedState: SortedState { didSet { reader?.sorted = sortedState.files } }
@@ -88,6 +94,7 @@ public final class ShardStore {
     reader = FileSources(reader: rows, sorted: sortedState.files)
     guard let (place, index) = opened.appended else { return }
     reader?.appended = (index, AppendedReader(place))
+    isWasteful = index.isWasteful
     let cursor = try rows.range(from: index.keys.prefix, to: nil, reverse: false)
     defer { cursor.finish() }
     try cursor.advance()
@@ -245,7 +252,9 @@ public final class ShardStore {
   }
 
   func changeIndex(_ body: (inout AppendedIndex) -> Void) {
-    if reader?.appended != nil { body(&reader!.appended!.index) }
+    guard reader?.appended != nil else { return }
+    body(&reader!.appended!.index)
+    isWasteful = reader!.appended!.index.isWasteful
   }
 
   /// For jobs only, which run one after another.

@@ -23,6 +23,7 @@ public final class StoreJob {
   var newReader: RowReader?
   /// Has replaced the appended file of its number.
   var blanked: AppendedFile?
+  var packed: PackedFile?
   private let work: (StoreJob) throws(StoreError) -> Void
 
   init(_ kind: Kind, _ work: @escaping (StoreJob) throws(StoreError) -> Void) {

@@ -60,6 +60,6 @@ extension Replica {
   fileprivate var hasWork: Bool {
     guard isResting, let shard else { return true }
     return waitingCount > 0 || hasMore || store.durable < store.applied || store.overlayBytes > 0
-      || shard.splitting.hasOpenTransactions
+      || store.needsCheckpoint || store.needsReclaim || shard.splitting.hasOpenTransactions
   }
 }

@@ -10,13 +10,30 @@ struct AppendedIndex {
     var runs: [AppendedRun] = []
     /// The newest file that holds a block of the strand, whether its rows are still there or not.
     var newestFile: UInt64 = 0
+
+    /// Which of the runs lie in the files with these numbers.
+    func range(in files: ClosedRange<UInt64>) -> Range<Int> {
+      let start = runs.countBefore { $0.file.number < files.lowerBound }
+      return start..<runs.countBefore { $0.file.number <= files.upperBound }
+    }
+  }
+
+  /// Bytes of blocks. A block is live until its last row is gone.
+  struct Usage {
+    var live = 0
+    var dead = 0
+
+    static func + (left: Usage, right: Usage) -> Usage {
+      Usage(live: left.live + right.live, dead: left.dead + right.dead)
+    }
   }
 
   let keys: AppendedKeys
   /// Ascending.
   private(set) var strands: [Strand] = []
-  /// Those whose rows are still there, by their files.
-  private var liveRuns: [UInt64: Int] = [:]
+  private var usages: [UInt64: Usage] = [:]
+  /// Of all files together.
+  private(set) var total = Usage()
   /// Ascending. What is written next goes into the last or behind it.
   private(set) var files: [AppendedFile] = []
 
@@ -28,11 +45,38 @@ struct AppendedIndex {
     for run in runs {
       if files.last.map({ $0.number < run.file.number }) ?? true { files.append(run.file) }
       let place = self.place(of: keys.strand(of: run.first))
-      strands[place].newestFile = run.file.number
-      // Its rows went while it was written.
-      if compareBytes(run.last, strands[place].floor) < 0 { continue }
-      strands[place].runs.append(run)
-      liveRuns[run.file.number, default: 0] += 1
+      if admit(run, at: place) { strands[place].runs.append(run) }
+    }
+  }
+
+  /// Counts a new block. Returns false if its rows went while it was written.
+  private mutating func admit(_ run: AppendedRun, at place: Int) -> Bool {
+    strands[place].newestFile = max(strands[place].newestFile, run.file.number)
+    let isLive = compareBytes(run.last, strands[place].floor) >= 0
+    count(isLive ? Usage(live: run.count) : Usage(dead: run.count), in: run.file)
+    return isLive
+  }
+
+  private mutating func countAsDead(_ runs: ArraySlice<AppendedRun>) {
+    for run in runs { count(Usage(live: -run.count, dead: run.count), in: run.file) }
+  }
+
+  private mutating func count(_ change: Usage, in file: AppendedFile) {
+    usages[file.number] = usage(of: file) + change
+    total = total + change
+  }
+
+  func usage(of file: AppendedFile) -> Usage { usages[file.number] ?? Usage() }
+
+  /// The blocks of a packed file take the place of those in its inputs, which are dead from here on.
+  mutating func adopt(_ packed: PackedFile) {
+    files.insert(packed.file, at: files.countBefore { $0.number < packed.file.number })
+    for runs in packed.strands {
+      let place = self.place(of: keys.strand(of: runs[0].first))
+      let old = strands[place].range(in: packed.inputs)
+      countAsDead(strands[place].runs[old])
+      let live = runs.filter { admit($0, at: place) }
+      strands[place].runs.replaceSubrange(old, with: live)
     }
   }
 
@@ -52,7 +96,7 @@ struct AppendedIndex {
     guard compareBytes(strands[place].floor, floor) < 0 else { return }
     strands[place].floor = floor
     let gone = strands[place].runs.prefix { compareBytes($0.last, floor) < 0 }
-    for run in gone { liveRuns[run.file.number, default: 0] -= 1 }
+    countAsDead(gone)
     strands[place].runs.removeFirst(gone.count)
   }
 
@@ -82,8 +126,8 @@ struct AppendedIndex {
   /// - Parameter keepsNewest: that one may still be written.
   mutating func takeDead(keepsNewest: Bool = true) -> [AppendedFile] {
     let written = keepsNewest ? files.last?.number : nil
-    let dead = files.filter { $0.number != written && liveRuns[$0.number, default: 0] == 0 }
-    for file in dead { liveRuns[file.number] = nil }
+    let dead = files.filter { $0.number != written && usage(of: $0).live == 0 }
+    for file in dead { total.dead -= usages.removeValue(forKey: file.number)?.dead ?? 0 }
     files.removeAll { file in dead.contains { $0 === file } }
     let oldest = files.first?.number ?? .max
     strands.removeAll { $0.runs.isEmpty && $0.newestFile < oldest }

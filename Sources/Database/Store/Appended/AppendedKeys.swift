@@ -10,6 +10,8 @@ public struct AppendedKeys: Sendable {
   public let strandBytes: Int
   /// A file that has come to this size is followed by another.
   public var fileBytes: UInt64 = 64 << 20
+  /// The numbers of new files lie this far apart. Packed files take the numbers in between (``AppendedPacking``).
+  var numberStep: UInt64 = 1_000
 
   public init(prefix: [UInt8], strandBytes: Int) {
     precondition(strandBytes >= prefix.count, "A strand lies among the keys that are appended.")

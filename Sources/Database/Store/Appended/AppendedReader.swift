@@ -10,7 +10,7 @@ final class AppendedReader {
   init(_ place: AppendedPlace) { self.place = place }
 
   func rows(of run: AppendedRun) throws(StoreError) -> AppendedRows {
-    if let newest, newest.file == run.file.number, newest.offset == run.offset { return newest }
+    if let newest, newest.source === run.file, newest.offset == run.offset { return newest }
     let rows = try read(run)
     newest = rows
     return rows
@@ -31,6 +31,8 @@ final class AppendedReader {
 /// The rows of one block.
 final class AppendedRows {
   fileprivate let file: UInt64
+  /// The number alone does not tell: a packed file may take that of a removed one.
+  fileprivate weak var source: AppendedFile?
   fileprivate let offset: UInt64
   fileprivate let bytes: UnsafeMutableRawBufferPointer
   /// Where each begins, in order.
@@ -38,6 +40,7 @@ final class AppendedRows {
 
   fileprivate init(_ run: AppendedRun) {
     file = run.file.number
+    source = run.file
     offset = run.offset
     bytes = .allocate(byteCount: run.count, alignment: 8)
   }

@@ -155,16 +155,29 @@ final class AppendedWriter {
     // Only the last file is ever without a sync.
     try sync()
     let number = manifest.nextFile
+    last = try create(number)
+    isTrimmed = true
+    manifest.files.append(.init(number: number, end: 0))
+    manifest.nextFile += keys.numberStep
+    Probes.hit(.appendedFileIsFull)
+  }
+
+  /// Makes an empty file. The next ``sync()`` makes its name durable.
+  func create(_ number: UInt64) throws(StoreError) -> AppendedFile {
     isDirectorySynced = false
-    last = try StoreError.attempt("could not create \(place.path(of: number))") { () throws(DiskError) in
+    return try StoreError.attempt("could not create \(place.path(of: number))") { () throws(DiskError) in
       let made = AppendedFile(number: number, try place.disk.open(place.path(of: number), create: true))
       try made.file.truncate(to: 0)
       return made
     }
-    isTrimmed = true
-    manifest.files.append(.init(number: number, end: 0))
-    manifest.nextFile += 1
-    Probes.hit(.appendedFileIsFull)
+  }
+
+  /// Later blocks go into a file with a higher number than this.
+  func continueBehind(_ number: UInt64) throws(StoreError) {
+    manifest.nextFile = max(manifest.nextFile, number + 1)
+    guard let last, last.number < number else { return }
+    try sync()
+    self.last = nil
   }
 
   /// How far the files have come.
@@ -207,8 +220,9 @@ final class AppendedWriter {
     isDirectorySynced = true
   }
 
-  /// What the next commit says: those files are dropped, and rows below these floors.
+  /// What the next commit says: the packed files count, the dropped ones do not, and rows below these floors are gone.
   func end(_ end: AppendedEnd) {
+    for file in end.packed { manifest.files.insert(file, at: manifest.files.countBefore { $0.number < file.number }) }
     manifest.files.removeAll { file in end.dropped.contains { $0.number == file.number } }
     if last?.number != manifest.files.last?.number { last = nil }
     manifest.floors = end.floors
@@ -228,6 +242,8 @@ final class AppendedWriter {
 /// What has gone from the files, as of a flush.
 struct AppendedEnd {
   var dropped: [AppendedFile] = []
+  /// They are synced, and hold the live rows of some of the dropped files.
+  var packed: [AppendedManifest.File] = []
   var floors: [AppendedManifest.Floor] = []
 }
 

@@ -3,7 +3,8 @@
 /// It belongs to the store's loop, and to its job while one runs. A job that failed is given again.
 public final class StoreCompaction {
   private enum Stage {
-    case new, flushing
+    case new
+    case packing(belowFile: UInt64)
     case rewriting(edition: UInt64)
     case blanking(afterFile: UInt64, through: UInt64)
     case removing(throughFile: UInt64)
@@ -22,7 +23,7 @@ public final class StoreCompaction {
   /// - Parameter metadata: as for ``ShardStore/flush(metadata:)``.
   public func nextJob(metadata: @autoclosure () -> [UInt8]) -> StoreJob? {
     guard store.runningJobs.isEmpty else { return nil }
-    if case .new = stage { (store.isFlushForced, stage) = (true, .flushing) }
+    if case .new = stage { (store.isFlushForced, stage) = (true, .packing(belowFile: .max)) }
     if store.isFlushForced || store.frozen != nil { return store.flush(metadata: metadata()) }
     if case .done = stage { return nil }
     if store.needsCheckpoint { return store.checkpoint() }
@@ -30,14 +31,23 @@ public final class StoreCompaction {
       store.isLogDirty = true
       return store.droppedFiles.indices.contains(where: store.isRemovable) ? store.checkpoint() : nil
     }
+    if let job = packingJob() { return job }
     let writer = store.openWriter
     return store.start(.merge) { [self] (job: StoreJob) throws(StoreError) in try step(writer, job) }
+  }
+
+  /// Goes from the newest file to the oldest, so that new writes cannot keep it going.
+  private func packingJob() -> StoreJob? {
+    guard case .packing(let below) = stage,
+      let packing = store.openReader.appended?.index.nextPacking(below: below, taken: store.droppedNumbers)
+    else { return nil }
+    return store.pack(packing) { [self] in stage = .packing(belowFile: packing.inputs.lowerBound) }
   }
 
   private func step(_ writer: StoreWriter, _ job: StoreJob) throws(StoreError) {
     switch stage {
     case .new, .done: break
-    case .flushing:
+    case .packing:
       try writer.beginRewrite()
       stage = .rewriting(edition: writer.database.files.edition + 1)
     case .rewriting(let edition):
