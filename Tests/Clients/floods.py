@@ -11,7 +11,8 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any
 
 OK, THROTTLED = "ok", "ThrottlingException"
-LARGE_VALUE = {"S": "x" * 390_000}
+ITEM_BYTES = 390_000
+LARGE_VALUE = {"S": "x" * ITEM_BYTES}
 BACK_OFF_SECONDS = 0.1
 TABLES = "tables:\n" + "".join(
     f"  - {{TableName: {name}, AttributeDefinitions: [{{AttributeName: id, AttributeType: S}}],"

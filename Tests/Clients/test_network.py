@@ -11,7 +11,7 @@ import pytest
 
 from clusters import ROOT, LocalCluster, attempt, running_cluster
 from counter_history import counting
-from floods import OK, TABLES, THROTTLED, fill, flooding, key, large_batch, large_put, request
+from floods import ITEM_BYTES, OK, TABLES, THROTTLED, fill, flooding, key, large_batch, large_put, request
 from kernel_faults import Network, own_network
 from waiting import eventually, until
 
@@ -107,10 +107,10 @@ def terms(cluster: LocalCluster) -> dict[int, int]:
     return {group["id"]: group["term"] for group in [status["metadata"], *status["shards"]]}
 
 
-def bytes_until_calm(network: Network) -> int:
-    """Stops counting beyond LATE_BYTES_MAX."""
+def bytes_until_calm(network: Network, limit: int) -> int:
+    """Stops counting beyond the limit."""
     first = last = network.narrowed_bytes()
-    while last - first <= LATE_BYTES_MAX:
+    while last - first <= limit:
         time.sleep(1)
         before, last = last, network.narrowed_bytes()
         if last - before < CALM_BYTES_PER_SECOND_MAX:
@@ -136,7 +136,9 @@ def test_a_flood_on_narrow_links_is_only_throttled(network: Network, tmp_path, k
             with flooding(address, small_puts, pause=0.05) as small, flooding(address, FLOODS[kind]()) as large:
                 time.sleep(FLOOD_SECONDS)
             flood_bytes = network.narrowed_bytes()
-            late_bytes = bytes_until_calm(network)
+            # A majority commits, so the third replica may still lack every acknowledged put.
+            owed_bytes = large.outcomes()[OK] * ITEM_BYTES if kind == "puts" else 0
+            late_bytes = bytes_until_calm(network, LATE_BYTES_MAX + owed_bytes)
         new_terms = sum(term - terms_before[group] for group, term in terms(cluster).items())
     print(f"\nlarge {kind}: {large}\nsmall puts: {small}\n{new_terms} new terms")
     print(f"the nodes sent {flood_bytes >> 20} MiB, and {late_bytes >> 20} MiB after the last answer")
@@ -144,4 +146,4 @@ def test_a_flood_on_narrow_links_is_only_throttled(network: Network, tmp_path, k
     assert new_terms == 0
     assert set(large.outcomes()) - {THROTTLED} == {OK}
     assert set(small.outcomes()) - {THROTTLED} == {OK}
-    assert late_bytes <= LATE_BYTES_MAX
+    assert late_bytes <= LATE_BYTES_MAX + owed_bytes

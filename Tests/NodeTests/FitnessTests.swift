@@ -42,6 +42,16 @@ import Testing
     #expect(Judged().run(ms: 9_000, figures(syncMs: 600), beside: figures(syncMs: 300)) == nil)
   }
 
+  @Test(arguments: [(1_000, Impairment.slowLinks), (1 << 20, nil)])
+  func aNodeThatFillsItsOwnLinksIsNotImpaired(sentBytes: Int, verdict: Impairment?) {
+    var fitness = Fitness()
+    for step: UInt64 in 1...16 {
+      let sent = step % 4 == 1 ? sentBytes : 0
+      fitness.judge(figures(roundTripMs: 80), beside: [figures(), figures()], sentBytes: sent, now: at(ms: 125 * step))
+    }
+    #expect(fitness.impairment == verdict)
+  }
+
   @Test func eachRelapseDoublesTheRecovery() {
     let node = Judged()
     for seconds: UInt64 in [10, 20, 40] {

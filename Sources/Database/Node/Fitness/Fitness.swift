@@ -39,17 +39,27 @@ struct Fitness {
   /// Smaller differences are chance.
   private static let timeMargin = Span.milliseconds(25)
   static let lossMargin: UInt64 = 6
+  /// So many bytes of entries between two verdicts may fill the node's own links. They would fill the next leader's too.
+  private static let heavyTrafficBytes = 256 << 10
+  /// Round trips are remembered for so long.
+  private static let heavyTrafficShows = Span.seconds(2)
 
   private(set) var impairment: Impairment?
   private(set) var standing = Standing.fit
+  private var heavyTrafficUntil = Instant.zero
   private var worseSince: Instant?
   private var recoveryTime = Span.zero
   private var recoveredAt = Instant.zero
   /// What the others' syncs took when this disk was slow. Only a sync like theirs clears it, and no idle time does.
   private var syncToMatch: Span?
 
-  /// - Parameter own: low estimates, while those of `others` are high ones. So a change that hits all impairs nobody.
-  mutating func judge(_ own: Figures, beside others: [Figures], now: Instant) {
+  /// - Parameters:
+  ///   - own: low estimates, while those of `others` are high ones. So a change that hits all impairs nobody.
+  ///   - sentBytes: of entries, since the last verdict.
+  mutating func judge(_ own: Figures, beside others: [Figures], sentBytes: Int = 0, now: Instant) {
+    if sentBytes >= Self.heavyTrafficBytes { heavyTrafficUntil = now + Self.heavyTrafficShows }
+    var own = own
+    if now < heavyTrafficUntil { own.roundTrip = nil }
     let usual = Figures(
       syncTime: others.compactMap(\.syncTime).lowerMedian ?? syncToMatch,
       losses: others.compactMap(\.losses).lowerMedian, roundTrip: others.compactMap(\.roundTrip).lowerMedian)

@@ -68,7 +68,7 @@ final class FitnessService: NodeService {
     // A write that waits for space says nothing about the disk's speed.
     if node.isDiskFull { others = [] }
     let wasFit = fitness.standing == .fit
-    fitness.judge(figures, beside: others, now: now)
+    fitness.judge(figures, beside: others, sentBytes: exchange(&node.log.sentEntryBytes, with: 0), now: now)
     if wasFit, let impairment {
       node.notice(nil, "This node \(impairment.complaint), so it hands over its leaderships.")
     } else if !wasFit, fitness.standing == .fit {

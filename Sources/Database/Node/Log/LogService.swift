@@ -22,6 +22,8 @@ final class LogService: NodeService {
   private var released: [ReplicaOutput.Outgoing] = []
   private var writeJob: UInt64?
   private(set) var syncs = SyncGauge()
+  /// ``FitnessService`` resets it.
+  var sentEntryBytes = 0
 
   /// A write failed for lack of space although it only overwrites. This happens on copy-on-write file systems.
   private var isWriteRefused = false
@@ -70,6 +72,7 @@ final class LogService: NodeService {
     if output.hasApplied { overlayBytes = node.overlayBytes }
     for outgoing in output.messages where outgoing.part.message.carriesEntries {
       pacer.sent(to: outgoing.node, now: now)
+      sentEntryBytes += outgoing.part.message.operationLoad.bytes
     }
     gate.hold(output.messagesAfterSync, output.tickets, journal: journal)
     attempt { try startWork(now: now) }
