@@ -8,7 +8,7 @@ struct PlantTests {
 
   @Test func theReleaseBinaryHoldsNoPlantedBug() async throws {
     let names = try String(contentsOf: Self.source, encoding: .utf8).matches(of: /case (\w+)\n/).map { String($0.1) }
-    #expect(names.count == 63)
+    #expect(names.count == 64)
     // What is surely in it is found, so that what is not found is not in it.
     let probe = "logConflictIsBackedOff"
     let patterns = (names + [probe]).joined(separator: "\n")
