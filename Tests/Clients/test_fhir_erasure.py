@@ -133,9 +133,10 @@ def test_a_patient_goes_from_log_and_index_and_the_others_stay(site):
         stored += [filed(GONE, own, both) | {"id": "d"}, filed(KEPT, both, foreign) | {"id": "e"}]
         server.call("POST", "", bundle(entry("PUT", key(each), each) for each in stored))
         eventually(lambda: len(server.search("DocumentReference?_id=d,e&_tag:missing=false")), 2)
+        eventually(lambda: site.erase_part("plan")[0]["resources"], 10)
 
-        planned, remains = site.erase_part("plan")
-        assert planned["resources"] == 10 and len(remains) == 3 and server.get(GONE)
+        _, remains = site.erase_part("plan")
+        assert len(remains) == 3 and server.get(GONE)
         export = Export(server, "Patient/$export", [GONE])
         assert GONE in export.keys()
         site.delete_charts()

@@ -37,9 +37,9 @@ def costly_check(key: Json) -> Json:
     return {"ConditionCheck": check | {"ExpressionAttributeValues": values}}
 
 
-def create_table(client: Any) -> None:
+def create_table(client: Any, name: str = "large") -> None:
     client.create_table(
-        TableName="large",
+        TableName=name,
         BillingMode="PAY_PER_REQUEST",
         KeySchema=[{"AttributeName": "k", "KeyType": "HASH"}],
         AttributeDefinitions=[{"AttributeName": "k", "AttributeType": "S"}],
@@ -132,6 +132,7 @@ def test_many_uses_of_a_large_literal_take_no_more_work_than_a_few(one_node: Clu
 def test_clients_that_read_no_answer_neither_stop_others_nor_fill_the_memory(one_node: Cluster) -> None:
     client: Any = one_node.client()
     create_table(client)
+    create_table(client, "quiet")
     keys: list[Json] = [{"k": {"S": str(number)}} for number in range(3)]
     for key in keys:
         client.put_item(TableName="large", Item=key | {"v": {"S": "a" * 400_000}})
@@ -149,8 +150,8 @@ def test_clients_that_read_no_answer_neither_stop_others_nor_fill_the_memory(one
             connection.sendall(request.encode() * 20)
         assert select.select(connections, [], [], 60)[0][0].recv(12, socket.MSG_PEEK) == b"HTTP/1.1 200"
         for number in range(50):
-            client.put_item(TableName="large", Item={"k": {"S": "small"}, "v": {"N": str(number)}})
-            assert client.get_item(TableName="large", Key={"k": {"S": "small"}})["Item"]["v"] == {"N": str(number)}
+            client.put_item(TableName="quiet", Item={"k": {"S": "small"}, "v": {"N": str(number)}})
+            assert client.get_item(TableName="quiet", Key={"k": {"S": "small"}})["Item"]["v"] == {"N": str(number)}
         region: Json = json.loads((one_node.data / "cluster.json").read_text())["regions"][0]
         for process in region["nodes"] + region["coordinators"]:
             status: str = pathlib.Path(f"/proc/{process['pid']}/status").read_text()
