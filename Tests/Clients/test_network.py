@@ -9,6 +9,7 @@ from typing import Any
 import boto3
 import pytest
 
+from cluster_measures import healthy_status, term_sum
 from clusters import ROOT, LocalCluster, attempt, running_cluster
 from counter_history import counting
 from floods import ITEM_BYTES, OK, TABLES, THROTTLED, fill, flooding, key, large_batch, large_put, request
@@ -37,14 +38,6 @@ BATCH_ITEMS = 20
 def network() -> Iterator[Network]:
     with own_network() as made:
         yield made
-
-
-def healthy_status(cluster: LocalCluster) -> dict[str, Any]:
-    def is_whole(text: str) -> bool:
-        return "is healthy" in text and "another node" not in text
-
-    until(lambda: cluster.attempt("cluster", "status").stdout, accepts=is_whole)
-    return cluster.run("cluster", "status")
 
 
 def cut_repeatedly(cluster: LocalCluster, network: Network, choose: Callable[[Any], tuple[set[str], str, str]]) -> None:
@@ -102,11 +95,6 @@ def test_a_rejected_region_gives_no_stale_read_of_a_strong_table(network: Networ
         cut_repeatedly(cluster, network, leading_region)
 
 
-def terms(cluster: LocalCluster) -> dict[int, int]:
-    status = healthy_status(cluster)
-    return {group["id"]: group["term"] for group in [status["metadata"], *status["shards"]]}
-
-
 def bytes_until_calm(network: Network, limit: int) -> int:
     """Stops counting beyond the limit."""
     first = last = network.narrowed_bytes()
@@ -130,7 +118,7 @@ def test_a_flood_on_narrow_links_is_only_throttled(network: Network, tmp_path, k
     with running_cluster(tmp_path, (ROOT / "Cluster/topologies/bare.yaml").read_text() + TABLES) as cluster:
         address = cluster.description["regions"][0]["coordinators"][0]["address"]
         fill(address, BATCH_ITEMS)
-        terms_before = terms(cluster)
+        terms_before = term_sum(cluster)
         network.attach(cluster.description)
         with network.narrowed(LINK_BYTES_PER_SECOND):
             with flooding(address, small_puts, pause=0.05) as small, flooding(address, FLOODS[kind]()) as large:
@@ -139,7 +127,7 @@ def test_a_flood_on_narrow_links_is_only_throttled(network: Network, tmp_path, k
             # A majority commits, so the third replica may still lack every acknowledged put.
             owed_bytes = large.outcomes()[OK] * ITEM_BYTES if kind == "puts" else 0
             late_bytes = bytes_until_calm(network, LATE_BYTES_MAX + owed_bytes)
-        new_terms = sum(term - terms_before[group] for group, term in terms(cluster).items())
+        new_terms = term_sum(cluster) - terms_before
     print(f"\nlarge {kind}: {large}\nsmall puts: {small}\n{new_terms} new terms")
     print(f"the nodes sent {flood_bytes >> 20} MiB, and {late_bytes >> 20} MiB after the last answer")
     assert flood_bytes > LINK_BYTES_PER_SECOND, "the flood did not use the narrow links"

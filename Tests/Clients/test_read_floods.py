@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from cluster_measures import peak_bytes
 from clusters import ROOT, running_cluster
 from floods import OK, TABLES, fill, flooding, large_batch
 
@@ -19,14 +20,10 @@ FLOOD_SECONDS = 20
 def test_large_batches_leave_the_coordinator_small(tmp_path: Path, projection: dict[str, str]) -> None:
     with running_cluster(tmp_path, (ROOT / "Cluster/topologies/bare.yaml").read_text() + TABLES) as cluster:
         [coordinator] = cluster.description["regions"][0]["coordinators"]
-
-        def peak_bytes() -> int:
-            return int(Path(f"/proc/{coordinator['pid']}/status").read_text().split("VmHWM:")[1].split()[0]) << 10
-
         fill(coordinator["address"], BATCH_ITEMS)
         end = time.monotonic() + FLOOD_SECONDS
         with flooding(coordinator["address"], [large_batch(BATCH_ITEMS, **projection)] * CLIENTS) as flood:
-            while (peak := peak_bytes()) < COORDINATOR_BYTES_MAX and flood.is_running():
+            while (peak := peak_bytes(coordinator["pid"])) < COORDINATOR_BYTES_MAX and flood.is_running():
                 if time.monotonic() > end:
                     flood.is_over.set()
                 time.sleep(0.02)
