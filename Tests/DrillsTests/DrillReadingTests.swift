@@ -36,6 +36,11 @@ struct DrillReadingTests {
     #expect(drill.load.workload == "registers" && drill.load.overrides.contains("eventualReads=0.5"))
   }
 
+  @Test func aFloodNeedsADuration() throws {
+    #expect(try fault("fault: flood, clients: 8, duration: 2s") == FloodTable(clients: 8))
+    #expect(throws: SettingsError.self) { try drill("  - {at: 1s, fault: flood}") }
+  }
+
   @Test func everyFaultIsRead() throws {
     #expect(try fault("fault: kill") == KillProcess(names: ["leader"]))
     #expect(try fault("fault: stop, target: follower") == StopProcess(names: ["follower"]))

@@ -173,6 +173,19 @@ struct FaultObservationTests {
     #expect(ScanTable(readers: 4).absence(in: seen(pages: 1)) == nil)
   }
 
+  @Test(arguments: [(9, 9, true), (9, 0, false), (0, 9, false), (0, 0, false)])
+  func aFloodMustBeServedAndThrottled(served: Int, throttled: Int, isProof: Bool) {
+    let flood = FloodTable(clients: 8)
+    var during = seen()
+    during.floodClients = 8
+    #expect(isSeen(flood, during) && !isSeen(flood, seen()))
+    let band = FaultBand(text: flood.text, fromSeconds: 1, toSeconds: 5, gap: nil)
+    var evidence = FaultEvidence(action: flood, band: band)
+    evidence.flood = FloodClients.Tally(served: served, throttled: throttled, failed: 9)
+    let load = LoadEvidence(seconds: 10, rate: 100, answered: 1_000, answeredMin: 100)
+    #expect(Ruling([evidence], load, []).verdict == (isProof ? .held : .invalid))
+  }
+
   // MARK: The log
 
   private let full = FaultChange.disks([DiskImpairment(name: "n1", isFull: true)])

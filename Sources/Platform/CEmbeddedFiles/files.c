@@ -117,6 +117,9 @@ const EmbeddedFile *const cluster_files = (const EmbeddedFile[]){
   BEGIN_FILE("drills/one-way-link.yaml")
   #embed "../../../Cluster/drills/one-way-link.yaml"
   END_FILE
+  BEGIN_FILE("drills/overload.yaml")
+  #embed "../../../Cluster/drills/overload.yaml"
+  END_FILE
   BEGIN_FILE("drills/patient-journey.yaml")
   #embed "../../../Cluster/drills/patient-journey.yaml"
   END_FILE

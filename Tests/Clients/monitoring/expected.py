@@ -98,6 +98,7 @@ DRILLS: dict[str, Expected] = {
     "redis-kill": Expected(set(), may=KILLED),
     "release-upgrade": Expected(RESTARTED, may=DOWN | ELECTIONS),
     "heavy-scan": Expected(set()),
+    "overload": Expected(set(), may={"RequestsSlow", "ClientsRefused", "DiskSlow", "ReplicaBehind"}),
     # Errors that were ordered are no faults of the cluster.
     "throttling": Expected(set()),
     "lost-answers": Expected(set()),

@@ -69,6 +69,7 @@ struct ApplicationCourse: Sendable {
 
   private func run(_ view: ClusterView) async throws -> ApplicationEvidence {
     if drill.scans { try await HeavyReaders.makeTable(by: client(view), notes) }
+    if drill.floods { try await FloodClients.makeTable(by: client(view)) }
     if let end: CommandEnd = await run(drill.application.before, as: "before")?.end, !end.isSuccess {
       throw DrillError("the command 'before' \(end.text), so the drill did not begin")
     }
@@ -96,8 +97,10 @@ struct ApplicationCourse: Sendable {
 
   private func tidy(_ view: ClusterView, repairs: Bool) async {
     cluster.readers.stop()
+    cluster.flood.stop()
     if repairs { await faults.repair(cluster, notes) }
     if !cluster.isOwn, drill.scans { try? await client(view).deleteTable(HeavyReaders.table) }
+    if !cluster.isOwn, drill.floods { try? await client(view).deleteTable(FloodClients.table) }
     await http.shutDown()
   }
 

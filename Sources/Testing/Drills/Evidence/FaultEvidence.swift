@@ -8,7 +8,7 @@ public struct FaultBand: Sendable, Equatable {
   public var toSeconds: Double?
   /// Why it proves nothing; nil where the cluster was seen to be broken so, for its whole time.
   public var gap: String? = "nobody saw it"
-  /// Around a command: how the application met it.
+  /// Around a command: how the application met it. Otherwise: what came of the calls of a flood.
   public var use: String?
   /// Around a command, with several regions: see ``RecoveryTime``.
   var recoverySeconds: Double?
@@ -26,6 +26,8 @@ struct FaultEvidence: Sendable {
   var isNoticed = false
   /// For errors on demand: how many calls the rule changed. Nil if the coordinators no longer knew the rule.
   var changedCalls: Int?
+  /// For a flood: what came of its calls.
+  var flood = FloodClients.Tally()
   /// When it was fully in force, and when its own step began to end it or the cluster had recovered from it.
   var inForceSeconds: Double?
   var easedSeconds: Double?

@@ -5,6 +5,7 @@ let allFaults: [any DrillFault.Type] = [
   ChangeReplication.self,
   Partition.self, Isolate.self, DelayMessages.self, LimitRate.self, DropMessages.self, DropLargeMessages.self,
   HealLinks.self,
-  ShiftClock.self, DetachStandby.self, PromoteStandby.self, ScanTable.self, InjectErrors.self, RotateSecret.self,
-  FillDisk.self, SlowDisk.self, MassDelete.self, LoseDisks.self, LoseMachine.self, KillApplication.self,
+  ShiftClock.self, DetachStandby.self, PromoteStandby.self, ScanTable.self, FloodTable.self, InjectErrors.self,
+  RotateSecret.self, FillDisk.self, SlowDisk.self, MassDelete.self, LoseDisks.self, LoseMachine.self,
+  KillApplication.self,
 ]

@@ -7,6 +7,8 @@ struct ClusterObservation: Sendable {
   var cluster: ClusterCondition
   /// By the readers of the fault `scan`, so far.
   var pagesScanned = 0
+  /// Those of the fault `flood` that run now.
+  var floodClients = 0
   /// ``ClusterSecret/mark(in:)``.
   var secrets: [ClusterSecret: Int] = [:]
   /// The one whose loss was seen.
@@ -18,7 +20,7 @@ struct ClusterObservation: Sendable {
 extension DrilledCluster {
   func look() throws -> ClusterObservation {
     var seen: ClusterObservation = ClusterObservation(
-      cluster: try ClusterCondition(of: folder), pagesScanned: readers.finding.pages)
+      cluster: try ClusterCondition(of: folder), pagesScanned: readers.finding.pages, floodClients: flood.count)
     for secret in ClusterSecret.allCases { seen.secrets[secret] = secret.mark(in: folder) }
     seen.disaster = restore.struck
     seen.commandKills = command.kills

@@ -18,6 +18,8 @@ struct DrilledCluster: Sendable {
   var flags = EmulationFlags()
   /// Those of the fault `scan`.
   let readers = HeavyReaders()
+  /// Those of the fault `flood`.
+  let flood = FloodClients()
   /// Of the faults `detach` and `promote`.
   let standby = StandbyWatch()
   /// Of the faults `add`, `drain` and `replace`.

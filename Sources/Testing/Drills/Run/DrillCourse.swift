@@ -81,6 +81,7 @@ struct DrillCourse: Sendable {
     try await ledger.makeTable(hasStream: readsStream)
     try await tables.replicate((plan.wire.usesAllRegions ? [] : names) + [Ledger.table], strongly: plan.isStrong)
     if drill.scans { try await HeavyReaders.makeTable(by: tables.clients[0], notes) }
+    if drill.floods { try await FloodClients.makeTable(by: tables.clients[0]) }
     if drill.asks(.restoredEqual), let restore: RestoreDrill = cluster?.restore {
       try await restore.prepare(drill, others: names + [Ledger.table], tables.clients[0], notes)
       restore.history.start(by: ledger.readers)
@@ -100,7 +101,10 @@ struct DrillCourse: Sendable {
       await watch.run()
       await trying
     }
-    defer { cluster?.readers.stop() }
+    defer {
+      cluster?.readers.stop()
+      cluster?.flood.stop()
+    }
     var evidence: DrillEvidence
     do {
       evidence = try await observe(try LoadUnderFaults(plan), ledger, machine)

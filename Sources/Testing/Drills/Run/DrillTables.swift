@@ -46,7 +46,7 @@ final class DrillTables: Sendable {
       state.withLock { if isNew { $0.made.append(table) } else { $0.found.append(table) } }
     }
     // Nobody else has a table of this name, so one that a killed drill has left goes too.
-    state.withLock { $0.made += [Ledger.table, HeavyReaders.table] }
+    state.withLock { $0.made += [Ledger.table, HeavyReaders.table, FloodClients.table] }
   }
 
   func replicate(_ tables: [String], strongly: Bool) async throws {
