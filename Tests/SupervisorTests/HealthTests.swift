@@ -51,6 +51,14 @@ import Testing
     #expect(status.problems == ["shard 1 has fewer than 3 replicas on the listed nodes"])
   }
 
+  @Test func aDetourIsAProblemWhateverItsWords() {
+    var status: ClusterStatus = healthy()
+    status.serviceWarnings = ["sink is slow (check the network between them)"]
+    status.detours = ["c1 goes around n2"]
+    #expect(status.problems == status.detours)
+    #expect(status.warnings == status.serviceWarnings)
+  }
+
   @Test func aMirrorThatStandsStillIsAProblem() {
     var status: ClusterStatus = healthy()
     status.mirrorLags = ["sink": 60]

@@ -13,11 +13,8 @@ extension ClusterStatus {
     // A mirror falls behind because of most other problems.
     let others: [String] = servingProblems
     let upkeep: [String] = archiveProblems + certificateProblems + folderHealth.problems
-    return (others.isEmpty ? mirrorProblems : others) + serviceWarnings.filter(Self.isDetour) + upkeep
+    return (others.isEmpty ? mirrorProblems : others) + detours + upkeep
   }
-
-  /// A process only warns of its detour, because it still serves. For the cluster, the broken link is a problem.
-  static func isDetour(_ warning: String) -> Bool { warning.hasSuffix("(check the network between them)") }
 
   /// Those that drills and conversions wait for.
   var servingProblems: [String] {

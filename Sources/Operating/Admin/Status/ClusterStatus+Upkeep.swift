@@ -22,7 +22,7 @@ extension ClusterStatus {
     ].compactMap { $0 } + otherWarnings
   }
 
-  var otherWarnings: [String] { repairWarnings + serviceWarnings.filter { !Self.isDetour($0) } + folderHealth.warnings }
+  var otherWarnings: [String] { repairWarnings + serviceWarnings + folderHealth.warnings }
 
   private var repairWarnings: [String] { regions.flatMap { $0.members?.members ?? [] }.compactMap(\.repair) }
 

@@ -109,6 +109,8 @@ public struct ClusterStatus: Sendable {
   /// The nodes that say themselves that their log cannot grow.
   var outOfSpace: [String] = []
   var serviceWarnings: [String] = []
+  /// A process only warns of its detour, because it still serves. For the cluster, the broken link is a problem.
+  var detours: [String] = []
   /// From ``FolderHealth``.
   var folderHealth = HealthReport()
   /// The PostgreSQL servers that run and follow no other.

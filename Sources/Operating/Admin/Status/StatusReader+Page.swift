@@ -30,6 +30,7 @@ extension StatusReader {
       "verdict": .text(status.verdict), "status": status.value, "processes": .array(processes),
       "folder": .text(folder.map { ShellWord.quoted($0.path) }), "log": .array(log.map { .text($0) }),
       "offersFaults": .bool(offersFaults), "otherProblems": .array(status.folderHealth.problems.map { .text($0) }),
+      "detours": .array(status.detours.map { .text($0) }),
       "otherWarnings": .array(status.otherWarnings.map { .text($0) }),
       "changes": .array(status.regions.compactMap { $0.members?.text }.map { .text($0) }),
     ]).serialized

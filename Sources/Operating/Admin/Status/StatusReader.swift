@@ -89,7 +89,9 @@ public struct StatusReader: Sendable {
     (status.reports, status.page) = (reports, description.servedPage)
     status.serviceWarnings = health.flatMap { name, report in report.warnings.map { "\(name) \($0)" } }.sorted()
     let withoutHealth = processes.filter { $0.health == nil && $0.isReady != nil }.map(\.described)
-    status.serviceWarnings += await warnings(of: withoutHealth, http)
+    let earlierServices = withoutHealth.filter { if case .service = $0.role { true } else { false } }
+    status.serviceWarnings += await warnings(of: earlierServices, http)
+    status.detours = await warnings(of: withoutHealth.filter(\.role.hasLinks), http)
     status.serviceWarnings += reports.compactMap(\.impairmentWarning)
     if let folder { status.folderHealth = HealthReport(FolderHealth.findings(folder, description)) }
     status.outOfSpace = reports.filter(\.isDiskFull).map(\.name)
@@ -218,10 +220,9 @@ public struct StatusReader: Sendable {
     }
   }
 
-  /// For nodes, coordinators, and services of a release without `/health`.
+  /// For services of a release without `/health`, and for nodes and coordinators, which warn only of detours.
   private func warnings(of processes: [DescribedProcess], _ http: HTTPClient) async -> [String] {
-    let asked = processes.filter { if case .service = $0.role { true } else { $0.role.hasLinks } }
-    let pages = await answers(asked) { try? await http.get("/warnings", from: $0, timeoutMs: Self.askTimeoutMs) }
+    let pages = await answers(processes) { try? await http.get("/warnings", from: $0, timeoutMs: Self.askTimeoutMs) }
     return pages.filter { $0.value.status == 200 }.flatMap { name, page in
       String(decoding: page.body, as: UTF8.self).split(separator: "\n").map { "\(name) \($0)" }
     }.sorted()

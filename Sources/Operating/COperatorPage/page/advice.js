@@ -101,7 +101,7 @@ function* ofLinks(reading) {
       heal,
     );
   }
-  for (const problem of reading.status.problems.filter((text) => text.includes("only through another node"))) {
+  for (const problem of reading.detours) {
     yield finding(`${problem}.`, "Requests go around the link, but replicas behind it may fall behind.", status(reading));
   }
   for (const { groups, delayMs, lossPerMillion, frameBytesMax, bitsPerSecond } of faults.impairments) {

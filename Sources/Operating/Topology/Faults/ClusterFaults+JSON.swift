@@ -1,4 +1,5 @@
 package import Items
+internal import System
 
 extension ClusterFaults {
   /// In `cluster.json` and in reports.
@@ -43,11 +44,10 @@ extension ClusterFaults {
     return orders
   }
 
-  /// The members of a process's order that 0.4.0 accepts but ignores. A process that obeys them names them in its answer.
+  /// Those of ``FaultMembers/confirmed`` that a process's order has.
   package func membersToConfirm(by name: String) -> [String] {
     let orders = linkOrders(for: name)
-    return ["reject", "frameBytesMax", "bitsPerSecond"].filter { member in orders.contains { $0.member(member) != nil }
-    }
+    return FaultMembers.confirmed.filter { member in orders.contains { $0.member(member) != nil } }
   }
 
   /// All that one process has to know: the body of its `POST /faults`, which replaces what it knew.

@@ -29,7 +29,7 @@ package final class AdminState: Sendable {
 
   func publish(nodesBehindCuts names: [String], of owner: ObjectIdentifier) { cuts.withLock { $0[owner] = names } }
 
-  /// Each line continues a sentence that begins with the process's name.
+  /// Each line continues a sentence that begins with the process's name. The status takes every line for a detour.
   var warningsRoute: AdminServer.Route {
     AdminServer.Route(.get, "/warnings") { [self] _, completion in
       let names = Set(cuts.withLock { $0 }.values.joined()).sorted()

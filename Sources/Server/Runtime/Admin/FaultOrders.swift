@@ -186,7 +186,7 @@ struct ProcessFaults: Sendable {
         orders.apply(to: disk)
         Self.apply(orders, to: tables[...]) {
           last(orders)
-          completion(.text("done; knows reject frameBytesMax bitsPerSecond\n"))
+          completion(.text("done; knows \(FaultMembers.confirmed.joined(separator: " "))\n"))
         }
       } catch {
         completion(.text("\(error)\n", status: 400))
