@@ -39,6 +39,7 @@ public enum Probe: Int, CaseIterable, Sendable {
   case overlayOutlivesItsFlush
   case appendedFileIsFull
   case appendedFileIsDropped
+  case appendedFilesArePacked
   case sortedFileIsWritten
   case sortedFilesAreCombined
   case sortedFilesAreMovedIntoTheDatabase
@@ -60,6 +61,7 @@ public enum Probe: Int, CaseIterable, Sendable {
   case brokenOffSwitchIsFinished
   case leadershipIsHandedOver
   case writeIsRefusedForSpace
+  case diskIsDownToItsReserve
   case replicaIsLost
   case lostReplicaIsReplaced
   case learnerBecomesAVoter
@@ -119,6 +121,10 @@ public enum Probe: Int, CaseIterable, Sendable {
 
   // Clocks.
   case issueTimeIsCorrected
+
+  // Simulated links.
+  case urgentFrameOvertakesAppends
+  case largeFrameIsLost
 }
 
 /// How often each ``Probe`` was hit in this process. Any thread may count.

@@ -60,7 +60,10 @@ extension ShardStore {
     job.sorted = nil
     if let rows = job.newReader.take() { adopt(rows) }
     if let file = job.blanked.take() { changeIndex { $0.replace(file) } }
-    if let packed = job.packed.take() { adopt(packed) }
+    if let packed = job.packed.take() {
+      Probes.hit(.appendedFilesArePacked)
+      adopt(packed)
+    }
     if job.kind == .merge { isPacking = false }
     if error != nil { return }
     switch job.kind {

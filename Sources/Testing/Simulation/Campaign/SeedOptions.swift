@@ -4,6 +4,9 @@ import Messages
 import Node
 
 extension SimulationOptions {
+  /// Seeds from here on have limited links and measured disks. Planted bugs are known by lower seeds, which keep their runs.
+  static let firstSeedWithLimits: UInt64 = 501
+
   /// A region as a seed draws it. The configuration is drawn too: small buffers force the rare paths that large ones reach
   /// after hours.
   static func drawn(seed: UInt64) -> SimulationOptions {
@@ -40,6 +43,8 @@ extension SimulationOptions {
     options.hasZones = options.nodes == 5 && zones.chance(1, in: 3)
     var repair = SeededRandom(seed: seed ^ 0x4E_FA14)
     if options.nodes == 5, repair.chance(1, in: 2) { options.repairAfter = .seconds(2 + repair.below(4)) }
+    var disks = SeededRandom(seed: seed ^ 0xD15C_0001)
+    options.measuresDisks = seed >= firstSeedWithLimits && disks.chance(2, in: 3)
     return options
   }
 

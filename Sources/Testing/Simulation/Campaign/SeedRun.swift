@@ -58,7 +58,11 @@ public final class SeedRun: SeededRun {
     let faults = mix.schedule(for: length).faults + StrayClocks.schedule(seed: seed ^ 0xC10C, regions, length)
     let all = faults + (regions.count == 1 ? mix.departures(for: length) : mix.schedule(for: length, among: regions))
     let growth = Growth.schedule(seed: seed ^ 0x5B_117, regions, length, beside: all)
-    return FaultSchedule(all + growth + mix.badLinks(for: length) + mix.firewalls(for: length))
+    var links = mix.badLinks(for: length) + mix.firewalls(for: length)
+    if seed >= SimulationOptions.firstSeedWithLimits {
+      links += mix.narrowLinks(for: length) + mix.lossesOfLargeFrames(for: length)
+    }
+    return FaultSchedule(all + growth + links)
   }
 
   /// Which checks every run has. A new one is added here.

@@ -45,6 +45,10 @@ public enum Fault: Hashable, Sendable {
   case weather(Weather)
   /// Messages to and from one node are lost or late.
   case badLinks(NodeID, lossPerMille: UInt64, delay: Span)
+  /// Each of these processes sends at most so much to all others together.
+  case narrowLinks([Process], bitsPerSecond: Int)
+  /// Longer frames between two groups are lost, both ways. Shorter ones pass.
+  case largeFramesLost([Process], [Process], aboveBytes: Int)
   /// Every piece of blocking work on a machine takes that much longer.
   case slowDisk(NodeID, Span)
   /// A disk has only so many bytes left.
@@ -119,6 +123,9 @@ extension Fault: CustomStringConvertible {
     case .weather(let weather): "\(weather)"
     case .badLinks(let id, let loss, let delay):
       "bad links at \(Process.node(id)): \(loss) ‰ lost, \(Self.milliseconds(delay)) more"
+    case .narrowLinks(let senders, let rate): "narrow links at \(Self.names(senders)): \(rate / 1_000) kbit/s"
+    case .largeFramesLost(let left, let right, let bytes):
+      "frames above \(bytes) bytes are lost: \(Self.names(left)) | \(Self.names(right))"
     case .slowDisk(let id, let delay): "slow disk at \(Process.node(id)): \(Self.milliseconds(delay)) more"
     case .fullDisk(let id, let left): "full disk at \(Process.node(id)): \(left) bytes left"
     case .drift(let process, let ppm): "clock of \(process) off by \(ppm) ppm"

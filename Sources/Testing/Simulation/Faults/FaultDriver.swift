@@ -131,6 +131,9 @@ final class FaultDriver {
       weathers.append((position, weather))
       cluster.weather = currentWeather
     case .badLinks(let id, let loss, let delay): cluster.degradeLinks(of: id, lossPerMille: loss, delay: delay)
+    case .narrowLinks(let senders, let rate):
+      for sender in senders { cluster.limitRate(of: sender, bitsPerSecond: rate) }
+    case .largeFramesLost(let left, let right, let bytes): cluster.limitFrames(between: [left, right], bytesMax: bytes)
     case .slowDisk(let id, let delay): cluster.slowDown(id, by: delay)
     case .fullDisk(let id, let left): cluster.limitDisk(id, bytesLeft: left)
     case .drift(let process, let ppm): cluster.drift(process, ppm: ppm)
@@ -175,6 +178,8 @@ final class FaultDriver {
       weathers.removeAll { $0.position == position }
       cluster.weather = currentWeather
     case .badLinks(let id, _, _): cluster.degradeLinks(of: id, lossPerMille: 0, delay: .zero)
+    case .narrowLinks(let senders, _): for sender in senders { cluster.limitRate(of: sender, bitsPerSecond: nil) }
+    case .largeFramesLost(let left, let right, _): cluster.limitFrames(between: [left, right], bytesMax: nil)
     case .slowDisk(let id, _): cluster.slowDown(id, by: .zero)
     case .fullDisk(let id, _): cluster.limitDisk(id, bytesLeft: nil)
     case .drift, .wallJump: break
@@ -222,6 +227,7 @@ final class FaultDriver {
     for position in unrests.keys.ordered() { unrests.removeValue(forKey: position)?.end() }
     for position in quarrels.keys.ordered() { quarrels.removeValue(forKey: position)?.end() }
     cluster.heal()
+    cluster.liftLinkLimits()
     weathers = []
     cluster.weather = currentWeather
     for id in cluster.nodeIDs {

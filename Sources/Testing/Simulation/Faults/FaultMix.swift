@@ -66,6 +66,27 @@ struct FaultMix {
     }
   }
 
+  /// In a third of the runs, one process or all send at a limited rate, twice.
+  mutating func narrowLinks(for length: Span) -> [TimedFault] {
+    guard random.chance(1, in: 3) else { return [] }
+    return (0..<2).map { _ in
+      let senders = random.chance(1, in: 2) ? [process()] : options.processes
+      let fault = Fault.narrowLinks(senders, bitsPerSecond: [200_000, 1_000_000, 5_000_000][random.index(3)])
+      return TimedFault(at: Span(nanoseconds: random.below(length.nanoseconds)), lasts: duration(of: .weather), fault)
+    }
+  }
+
+  /// In a third of the runs, the links between two groups lose large frames, twice. Simulated items are small, so most limits
+  /// lie below a packet of Ethernet.
+  mutating func lossesOfLargeFrames(for length: Span) -> [TimedFault] {
+    guard random.chance(1, in: 3) else { return [] }
+    return (0..<2).map { _ in
+      let (left, right) = groups()
+      let fault = Fault.largeFramesLost(left, right, aboveBytes: [200, 500, 1_400][random.index(3)])
+      return TimedFault(at: Span(nanoseconds: random.below(length.nanoseconds)), lasts: duration(of: .weather), fault)
+    }
+  }
+
   /// Faults between regions and in the others than the first, whose options are `regions`; of machines as far as nothing
   /// is lost for good with a region's only one.
   mutating func schedule(for length: Span, among regions: [SimulationOptions]) -> [TimedFault] {

@@ -27,8 +27,7 @@ final class LinkFaults {
 
   /// The same between these processes and all others, by a firewall that rejects.
   func reject(around inside: [Process], _ position: Int) {
-    let all = cluster.nodeIDs.map { Process.node($0) } + (0..<cluster.options.coordinators).map { .coordinator($0) }
-    separate(inside, all.filter { !inside.contains($0) }, position)
+    separate(inside, cluster.processes.filter { !inside.contains($0) }, position)
     cluster.rejectAcrossCuts()
   }
 

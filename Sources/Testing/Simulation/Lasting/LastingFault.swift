@@ -2,11 +2,24 @@ import Environment
 import Messages
 
 /// A fault that nobody puts right, and that leaves every client a path to a majority.
-enum LastingFault: CaseIterable {
+enum LastingFault {
   case coordinatorCut, nodeCut, slowDisk, allDisksSlow, lossyNode, slowLinks, deadNode, regionCut
+  case largeFramesLost, narrowLinks
 
-  /// Seeds take the cases in turn.
-  init(seed: UInt64) { self = Self.allCases[Int(seed % UInt64(Self.allCases.count))] }
+  private static let round: [LastingFault] = [
+    .coordinatorCut, .nodeCut, .slowDisk, .allDisksSlow, .lossyNode, .slowLinks, .deadNode, .regionCut,
+  ]
+
+  /// Seeds take the faults of a round in turn. Among the seeds with limits, every second round replaces two of them.
+  init(seed: UInt64) {
+    let (round, place) = seed.quotientAndRemainder(dividingBy: UInt64(Self.round.count))
+    let hasLimits = seed >= SimulationOptions.firstSeedWithLimits && round.isMultiple(of: 2)
+    switch Self.round[Int(place)] {
+    case .coordinatorCut where hasLimits: self = .largeFramesLost
+    case .slowLinks where hasLimits: self = .narrowLinks
+    case let usual: self = usual
+    }
+  }
 
   /// Whether one node is worse than the others, so that they should do its work.
   var hasBadNode: Bool { [.slowDisk, .lossyNode, .slowLinks, .deadNode].contains(self) }
@@ -62,6 +75,9 @@ enum LastingFault: CaseIterable {
     case .lossyNode: return [.badLinks(victim, lossPerMille: 250 + random.below(250), delay: .zero)]
     case .slowLinks: return [.badLinks(victim, lossPerMille: 0, delay: .milliseconds(40 + random.below(200)))]
     case .deadNode: return [random.chance(1, in: 2) ? .crash(victim) : .kill(.node(victim))]
+    case .largeFramesLost: return [.largeFramesLost([.coordinator(0)], [.node(victim)], aboveBytes: 1_400)]
+    case .narrowLinks:
+      return [.narrowLinks(nodes.map { .node($0) }, bitsPerSecond: [4_000_000, 16_000_000][random.index(2)])]
     case .regionCut: return StrongWorld.cut(Int(victim.rawValue) - 1, from: Int(other.rawValue) - 1)
     }
   }

@@ -26,6 +26,7 @@ enum StrongWorld {
     (options.nodes, options.hasZones, options.shards) = (3, false, 1 + random.index(2))
     options.archiving = nil
     options.encryption = .off
+    options.measuresDisks = false
     options.tickInterval = .milliseconds(20)
     options.snapshotChunkBytes = 256 << 10
     // Each cluster must be able to take in the batches of the others.

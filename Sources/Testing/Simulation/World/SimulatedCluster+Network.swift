@@ -19,7 +19,7 @@ extension SimulatedCluster {
   /// One node, and all others.
   func apart(_ id: NodeID) -> [[Process]] { [[.node(id)], nodeIDs.filter { $0 != id }.map { .node($0) }] }
 
-  private func forEachWay(between groups: [[Process]], _ body: (Process, Process) -> Void) {
+  func forEachWay(between groups: [[Process]], _ body: (Process, Process) -> Void) {
     for (position, group) in groups.enumerated() {
       for (other, others) in groups.enumerated() where other != position {
         for from in group { for to in others { body(from, to) } }
@@ -45,7 +45,8 @@ extension SimulatedCluster {
     held.removeAll { $0.from == from && $0.to == to }
   }
 
-  private func deliver(_ event: Event, from: Process, to: Process) {
+  /// The frame has left its process.
+  func travel(_ event: Event, from: Process, to: Process) {
     if links.isHeld(from: from, to: to) { return held.append((from, to, event)) }
     guard let leaving = linkDelay(at: from), let arriving = linkDelay(at: to) else { return }
     queue.add(event, at: now + networkDelay() + leaving + arriving)
@@ -96,12 +97,12 @@ extension SimulatedCluster {
   // MARK: Messages
 
   /// Between nodes messages are lost, doubled and reordered.
-  func send(_ event: Event, from: NodeID, to: NodeID) {
+  func send(_ event: Event, from: NodeID, to: NodeID, isUrgent: Bool = false) {
     guard links.isOpen(from: .node(from), to: .node(to)) else { return }
     if weather.lossPerMille > 0, random.chance(weather.lossPerMille, in: 1_000) { return }
-    deliver(event, from: .node(from), to: .node(to))
+    deliver(event, from: .node(from), to: .node(to), isUrgent: isUrgent)
     if weather.duplicatesPerMille > 0, random.chance(weather.duplicatesPerMille, in: 1_000), !event.relaysAChange {
-      deliver(event, from: .node(from), to: .node(to))
+      deliver(event, from: .node(from), to: .node(to), isUrgent: isUrgent)
     }
   }
 

@@ -152,6 +152,7 @@ extension SimulatedCluster {
     let router = routers[number]
     router.isPaused = false
     waiting.removeAll { $0.process == .coordinator(number) }
+    dropWaitingFrames(of: .coordinator(number))
     router.coordinator = nil
     router.life += 1
     router.linksUp = [:]
@@ -169,6 +170,12 @@ extension SimulatedCluster {
     configuration.residencyHash = GuardedItem.hash
     configuration.traceInterval = options.traceInterval
     configuration.cipher = options.encryption.cipher(of: machine(id))
+    if options.measuresDisks {
+      // A simulated region has one thread.
+      nonisolated(unsafe) let disk = machine(id).disk
+      configuration.measureDisk = { disk.space }
+      configuration.sortedFiles.freeDiskBytes = { disk.space.freeBytes }
+    }
     if let pace = options.archiving { (configuration.archive, configuration.archiving) = (objectStore, pace) }
     return configuration
   }
@@ -199,6 +206,7 @@ extension SimulatedCluster {
     machine.isStalled = false
     machine.stall = nil
     waiting.removeAll { $0.process == .node(machine.id) }
+    dropWaitingFrames(of: .node(machine.id))
     let life = machine.life
     let wasRunning = machine.node != nil
     machine.node = nil
@@ -225,6 +233,10 @@ extension SimulatedCluster {
 }
 
 extension SimulationOptions {
+  var processes: [Process] {
+    (1...UInt32(nodes)).map { .node(NodeID($0)) } + (0..<coordinators).map { .coordinator($0) }
+  }
+
   var weather: Weather {
     Weather(lossPerMille: lossPerMille, duplicatesPerMille: duplicatesPerMille, delayMax: networkDelayMax)
   }

@@ -57,6 +57,9 @@ public final class SimulatedCluster {
   let machines: [SimulatedMachine]
   let routers: [SimulatedRouter]
   var links: Links
+  /// By the process that sends.
+  var narrowLinks: [Process: NarrowLink] = [:]
+  var narrowLinksBegun = 0
   var weather: Weather
   /// What happened to paused processes, in order.
   var waiting: [(process: Process, event: Event)] = []
@@ -150,6 +153,8 @@ public final class SimulatedCluster {
   public func node(_ id: NodeID) -> Node? { machine(id).node }
 
   public var nodeIDs: [NodeID] { machines.map(\.id) }
+
+  var processes: [Process] { options.processes }
 
   /// Nil while it is down.
   public func coordinator(_ number: Int) -> Coordinator? { routers[number].coordinator }

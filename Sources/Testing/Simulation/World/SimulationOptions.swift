@@ -84,6 +84,8 @@ public struct SimulationOptions: Sendable {
   /// After this time the replicas of a dead node are rebuilt elsewhere; nil: never.
   public var repairAfter: Span?
   public var balancesLeaders = false
+  /// Nodes measure their disks and keep a reserve. Otherwise only a failed write shows them that a disk is full.
+  public var measuresDisks = false
   /// The cluster is the quorum of strong tables. Its nth node and its nth coordinator lie in the nth region.
   var isQuorum = false
   /// After this time a replica that does not leave is given up; nil: as it is.
