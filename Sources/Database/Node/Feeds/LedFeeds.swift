@@ -1,3 +1,4 @@
+import Bytes
 import Environment
 import Messages
 import Replicas
@@ -51,14 +52,7 @@ struct LedFeeds<Sender: TableSender, Slice: Equatable> {
 
   /// Where the senders of a table are in ``senders``, or belong.
   func positions(of table: TableID) -> Range<Int> {
-    var low = 0
-    var high = senders.count
-    while low < high {
-      let middle = (low + high) / 2
-      if senders[middle].feed.table < table { low = middle + 1 } else { high = middle }
-    }
-    while high < senders.count, senders[high].feed.table == table { high += 1 }
-    return low..<high
+    senders.countBefore { $0.feed.table < table }..<senders.countBefore { $0.feed.table <= table }
   }
 }
 

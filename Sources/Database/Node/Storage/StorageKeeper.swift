@@ -148,14 +148,7 @@ struct StorageKeeper {
     return nil
   }
 
-  private func position(of replica: Replica) -> Int {
-    var (low, high) = (0, keeping.count - 1)
-    while low < high {
-      let middle = (low + high) / 2
-      if keeping[middle].group < replica.group { low = middle + 1 } else { high = middle }
-    }
-    return low
-  }
+  private func position(of replica: Replica) -> Int { keeping.countBefore { $0.group < replica.group } }
 
   private func isIdle(_ replica: Replica, now: Instant) -> Bool {
     replica.lastAppliedAt + configuration.idleFlushDelay <= now

@@ -88,14 +88,14 @@ struct ServedTables {
   }
 
   private static func set(_ id: TableID, isListed: Bool, in list: inout [TableID]) {
-    let place = list.firstIndex { $0 >= id } ?? list.count
+    let place = list.countBefore { $0 < id }
     let wasListed = place < list.count && list[place] == id
     guard isListed != wasListed else { return }
     if isListed { list.insert(id, at: place) } else { list.remove(at: place) }
   }
 
   private static func insert(_ id: TableID, into list: inout [TableID]) {
-    list.insert(id, at: list.firstIndex { $0 > id } ?? list.count)
+    list.insert(id, at: list.countBefore { $0 < id })
   }
 
   private mutating func unlist(_ id: TableID) {

@@ -1,3 +1,5 @@
+internal import Bytes
+
 /// Walks appended rows from `from` (inclusive) to `to` (exclusive), upwards or downwards.
 struct AppendedCursor {
   private let index: AppendedIndex

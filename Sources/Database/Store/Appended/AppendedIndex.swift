@@ -1,3 +1,5 @@
+internal import Bytes
+
 /// Which blocks hold the rows of each strand, in order; a value, so that a view keeps its own.
 ///
 /// Of a strand's rows those below its floor are gone. The floor is kept for as long as a file may hold some of them.
@@ -137,17 +139,5 @@ struct AppendedIndex {
   /// What a start has to know besides the blocks.
   var floors: [AppendedManifest.Floor] {
     strands.compactMap { $0.floor.isEmpty ? nil : AppendedManifest.Floor(strand: $0.id, floor: $0.floor) }
-  }
-}
-
-extension RandomAccessCollection where Index == Int {
-  /// How many elements come first of which `isBefore` is true; of all behind them it is false.
-  func countBefore(_ isBefore: (Element) -> Bool) -> Int {
-    var (low, high) = (startIndex, endIndex)
-    while low < high {
-      let middle = (low + high) / 2
-      if isBefore(self[middle]) { low = middle + 1 } else { high = middle }
-    }
-    return low - startIndex
   }
 }

@@ -1,3 +1,5 @@
+internal import Bytes
+
 /// Walks the rows and tombstones of a ``SortedFile`` with `from` ≤ key < `to`, upwards or downwards.
 final class SortedCursor {
   /// Valid until the cursor moves. The value is nil for a tombstone.
