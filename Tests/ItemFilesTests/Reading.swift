@@ -34,7 +34,7 @@ func read(_ bytes: some Collection<UInt8>, by open: (any ByteSource) -> any File
         case .failure(let fault): shown.append("\(record.line) \(fault.cause)")
         }
       }
-    } catch { shown.append((error as? FileFault)?.cause ?? "\(error)") }
+    } catch { shown.append((error as? FileFault)?.message ?? "\(error)") }
     return shown
   }
   #expect(results.allSatisfy { $0 == results[0] })

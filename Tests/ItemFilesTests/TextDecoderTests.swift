@@ -18,7 +18,7 @@ private func wide<Unit: FixedWidthInteger>(_ units: some Sequence<Unit>, isBigEn
         text += decoder.decode(Array(file[start...].prefix(size)), isLast: false)
       }
       text += decoder.decode([], isLast: true)
-      return decoder.fault.map { "\($0.line ?? 0): \($0.cause)" } ?? String(decoding: text, as: UTF8.self)
+      return decoder.fault.map { "\($0.line ?? 0): \($0.message)" } ?? String(decoding: text, as: UTF8.self)
     }
     #expect(Set(results).count == 1)
     return results[0]

@@ -30,10 +30,13 @@ package struct EncodingChoice: Sendable {
   }
 
   /// Why the name cannot be used; nil if it can.
-  package static func refusal(of name: String) -> String? {
+  package static func refusal(of name: String) -> String? { fault(of: name)?.message }
+
+  static func fault(of name: String) -> TextFault? {
     guard UTF8Converter(from: name) == nil else { return nil }
-    return
-      "the encoding '\(name)' is unknown; write it like utf-8, windows-1252 (Windows calls that ANSI in western Europe), "
-      + "windows-1250 or cp932. 'iconv --list' shows all names"
+    return TextFault(
+      cause: "the encoding '\(name)' is unknown",
+      remedy: "write it like utf-8, windows-1252 (Windows calls that ANSI in western Europe), "
+        + "windows-1250 or cp932. 'iconv --list' shows all names")
   }
 }

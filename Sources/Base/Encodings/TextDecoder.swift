@@ -3,6 +3,9 @@ package struct TextFault: Error, Equatable {
   /// Counted from 1; nil if the fault is the whole file's.
   package var line: Int?
   package var cause: String
+  package var remedy: String?
+
+  package var message: String { remedy.map { "\(cause); \($0)" } ?? cause }
 }
 
 /// Turns a file into UTF-8 without a byte-order mark, piece by piece. The file is what its mark or the user says, and
@@ -10,12 +13,14 @@ package struct TextFault: Error, Equatable {
 package struct TextDecoder {
   /// Enough for each mark and each of ``otherFormats``.
   private static let startBytes = 4
-  private static let otherFormats: [(start: [UInt8], cause: String)] = [
-    ([0x1F, 0x8B], "is compressed with gzip; unpack it, or give an import the InputCompressionType GZIP"),
-    ([0x28, 0xB5, 0x2F, 0xFD], "is compressed with zstd; unpack it, or give an import the InputCompressionType ZSTD"),
-    ([0x50, 0x4B, 0x03, 0x04], "is a spreadsheet or a ZIP archive; export it as text, such as CSV, or unpack it"),
-    ([0xD0, 0xCF, 0x11, 0xE0], "is a spreadsheet; export it as text, such as CSV"),
-    ([0xE0, 0x01, 0x00, 0xEA], "is binary Ion; write it as Ion text"),
+  private static let otherFormats: [(start: [UInt8], cause: String, remedy: String)] = [
+    ([0x1F, 0x8B], "is compressed with gzip", "unpack it, or give an import the InputCompressionType GZIP"),
+    (
+      [0x28, 0xB5, 0x2F, 0xFD], "is compressed with zstd", "unpack it, or give an import the InputCompressionType ZSTD"
+    ),
+    ([0x50, 0x4B, 0x03, 0x04], "is a spreadsheet or a ZIP archive", "export it as text, such as CSV, or unpack it"),
+    ([0xD0, 0xCF, 0x11, 0xE0], "is a spreadsheet", "export it as text, such as CSV"),
+    ([0xE0, 0x01, 0x00, 0xEA], "is binary Ion", "write it as Ion text"),
   ]
   /// CR and LF that were appended to UTF-16 as single bytes read as this. Unicode has no such character.
   private static let appendedLineEnd = Array("\u{0A0D}".utf8)
@@ -42,8 +47,8 @@ package struct TextDecoder {
     if let fault = decoder.fault { throw fault }
     if decoder.choice.isShared, text != file, isUTF8BeyondASCII(file) {
       throw TextFault(
-        cause: "the file looks like UTF-8 and not like \(decoder.encoding); "
-          + "name the encoding of each file in its path, as in visits.encoding=utf-8.csv")
+        cause: "the file looks like UTF-8 and not like \(decoder.encoding)",
+        remedy: "name the encoding of each file in its path, as in visits.encoding=utf-8.csv")
     }
     return String(decoding: text, as: UTF8.self)
   }
@@ -71,7 +76,7 @@ package struct TextDecoder {
     guard start.count >= Self.startBytes || isLast else { return [] }
     defer { start = [] }
     if let other = Self.otherFormats.first(where: { start.starts(with: $0.start) }) {
-      fault = TextFault(cause: "the file \(other.cause)")
+      fault = TextFault(cause: "the file \(other.cause)", remedy: other.remedy)
       return []
     }
     let mark = ByteOrderMark.at(startOf: start)
@@ -81,7 +86,7 @@ package struct TextDecoder {
       return []
     }
     converter = UTF8Converter(from: encoding)
-    if converter == nil { fault = EncodingChoice.refusal(of: encoding).map { TextFault(cause: $0) } }
+    if converter == nil { fault = EncodingChoice.fault(of: encoding) }
     return Array(start.dropFirst(mark?.bytes.count ?? 0))
   }
 
@@ -107,13 +112,14 @@ package struct TextDecoder {
       ", or name its encoding (such as windows-1250, windows-1252, cp932 or utf-16le) with \($0)"
     }
     let remedy = "save the file as UTF-8\(naming ?? "")"
-    let cause =
+    let zeroByte = "the text has a zero byte"
+    fault =
       switch byte {
       case 0 where line > 1:
-        "the text has a zero byte, as damaged files and those of PowerShell's >> do; write it again"
-      case 0: "the text has a zero byte, as UTF-16 without a byte-order mark does; \(remedy)"
-      default: "the text is not \(encoding); \(remedy)"
+        TextFault(
+          line: line, cause: "\(zeroByte), as damaged files and those of PowerShell's >> do", remedy: "write it again")
+      case 0: TextFault(line: line, cause: "\(zeroByte), as UTF-16 without a byte-order mark does", remedy: remedy)
+      default: TextFault(line: line, cause: "the text is not \(encoding)", remedy: remedy)
       }
-    fault = TextFault(line: line, cause: cause)
   }
 }

@@ -34,16 +34,21 @@ package struct RecordFault: Error, Equatable {
 /// Why the rest of a file cannot be read. Quotes nothing of its content.
 package struct FileFault: Error, Equatable {
   package var cause: String
+  /// What follows from it for the import of a table, or what to do. Other callers may give their own advice.
+  package var remedy: String?
   /// The file could not be unpacked.
   package var isOfCompression: Bool
   /// Of the malformed record or the undecodable byte, if one is the cause.
   package var line: Int?
 
-  package init(_ cause: String, line: Int? = nil, isOfCompression: Bool = false) {
+  package init(_ cause: String, remedy: String? = nil, line: Int? = nil, isOfCompression: Bool = false) {
     self.cause = cause
+    self.remedy = remedy
     self.line = line
     self.isOfCompression = isOfCompression
   }
+
+  package var message: String { remedy.map { "\(cause); \($0)" } ?? cause }
 }
 
 package protocol FileRecordReader: AnyObject {
@@ -65,8 +70,12 @@ package enum FileFormat: String, Sendable {
   package func reader(
     of source: any ByteSource, named name: String = "", compression: Compression, layout: CSVLayout
   ) -> any FileRecordReader {
-    let text = UTF8Source(compression.unpacking(source), EncodingChoice(path: name))
-    return switch self {
+    reader(ofText: UTF8Source(compression.unpacking(source), EncodingChoice(path: name)), layout: layout)
+  }
+
+  /// - Parameter text: valid UTF-8 without a byte-order mark.
+  package func reader(ofText text: any ByteSource, layout: CSVLayout) -> any FileRecordReader {
+    switch self {
     case .json: JSONRecords(text)
     case .ion: IonRecords(LineReader(text))
     case .csv: CSVRecords(text, layout)

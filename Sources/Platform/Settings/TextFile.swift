@@ -25,7 +25,7 @@ public enum TextFile {
   package static func text(of bytes: [UInt8], in path: String, _ choice: EncodingChoice) throws(SettingsError) -> String
   {
     do { return try TextDecoder.text(of: bytes, choice) } catch {
-      throw SettingsError(file: path, line: error.line, error.cause)
+      throw SettingsError(file: path, line: error.line, error.message)
     }
   }
 

@@ -80,15 +80,18 @@ final class UnpackingSource: ByteSource {
         }
         hasBegun = true
         if input.isEmpty, isAtEndOfFrame { return [] }
-        if input.isEmpty { throw FileFault("The \(name) data ends early; the file is cut off", isOfCompression: true) }
+        if input.isEmpty {
+          throw FileFault("The \(name) data ends early", remedy: "the file is cut off", isOfCompression: true)
+        }
       }
       let step = input.withUnsafeBytes { from in output.withUnsafeMutableBytes { unpacker.unpack(from, to: $0) } }
       guard let step else {
         if hasUncheckedOutput {
-          throw FileFault("The \(name) data is damaged; items from this file may be wrong", isOfCompression: true)
+          throw FileFault(
+            "The \(name) data is damaged", remedy: "items from this file may be wrong", isOfCompression: true)
         }
         throw FileFault(
-          "The file is damaged or not \(name) data; check InputCompressionType and the key prefix",
+          "The file is damaged or not \(name) data", remedy: "check InputCompressionType and the key prefix",
           isOfCompression: true)
       }
       input = input.dropFirst(step.read)

@@ -19,6 +19,7 @@ final class UTF8Source: ByteSource {
       if !text.isEmpty { return text }
     }
     guard let fault = decoder.fault else { return [] }
-    throw FileFault(fault.cause.prefix(1).uppercased() + fault.cause.dropFirst(), line: fault.line)
+    throw FileFault(
+      fault.cause.prefix(1).uppercased() + fault.cause.dropFirst(), remedy: fault.remedy, line: fault.line)
   }
 }

@@ -56,7 +56,8 @@ struct CSVFrame {
     guard let last = above.last, names.count > 2, last.count == names.count, !last.contains(where: \.isEmpty),
       last.contains(where: { Self.digits.contains($0[0]) })
     else { return }
-    throw FileFault("The line above the header looks like a row; move the header to the top, or remove that line")
+    throw FileFault(
+      "The line above the header looks like a row", remedy: "move the header to the top, or remove that line")
   }
 
   /// What was assumed so far.
@@ -85,7 +86,8 @@ struct CSVFrame {
         return false
       }
       throw FileFault(
-        "Line \(line) looks like a row, but follows the Markdown fence in line \(closingLine); remove one of them")
+        "Line \(line) looks like a row, but follows the Markdown fence in line \(closingLine)",
+        remedy: "remove one of them")
     }
     return true
   }
@@ -142,7 +144,8 @@ struct CSVFrame {
     let shared = named.intersection(found)
     guard shared.isSuperset(of: keys), shared.count >= max(2, named.count / 2) else { return false }
     let change = Set(found) == Set(names) ? "in another order" : "with other columns"
-    throw FileFault("Line \(line) repeats the header \(change); put the rows from there on into a file of their own")
+    throw FileFault(
+      "Line \(line) repeats the header \(change)", remedy: "put the rows from there on into a file of their own")
   }
 
   private static func isFence(_ cells: [[UInt8]]) -> Bool {

@@ -68,10 +68,8 @@ struct TableBlueprint: Sendable {
   private var localIndexes: [JSONValue] { json["LocalSecondaryIndexes"]?.elements ?? [] }
   private var vectorIndexes: [JSONValue] { json["VectorIndexes"]?.elements ?? [] }
 
-  /// AWS's default quota for a table or index. A target may refuse more, although the source has it.
-  private static let quotaUnits = 40_000
-
-  private static func exceedsQuota(_ units: JSONValue?) -> Bool { units?.integer ?? 0 > quotaUnits }
+  /// A target may refuse more than the quota, although the source has it.
+  private static func exceedsQuota(_ units: JSONValue?) -> Bool { units?.integer ?? 0 > ThroughputQuota.unitsMax }
 
   private var exceedsQuota: Bool {
     let throughputs = ([json] + globalIndexes).compactMap { $0["ProvisionedThroughput"] }
@@ -85,7 +83,7 @@ struct TableBlueprint: Sendable {
     func capacity(_ part: JSONValue) -> JSONValue? {
       guard isProvisioned, let units: JSONValue = part["ProvisionedThroughput"] else { return nil }
       func limited(_ figure: JSONValue?) -> JSONValue? {
-        Self.exceedsQuota(figure) ? .integer(Self.quotaUnits) : figure
+        Self.exceedsQuota(figure) ? .integer(ThroughputQuota.unitsMax) : figure
       }
       return JSONValue(fields: [
         "ReadCapacityUnits": limited(units["ReadCapacityUnits"]),
@@ -149,7 +147,7 @@ struct TableBlueprint: Sendable {
         "limits of on-demand throughput",
         json["OnDemandThroughput"]?.fields.contains { $0.value.integer ?? 0 > 0 } == true
       ),
-      ("throughput above \(Self.quotaUnits) units", exceedsQuota),
+      ("throughput above \(ThroughputQuota.unitsMax) units", exceedsQuota),
       ("the resource policy", policy?["Policy"]?.text != nil),
       ("point-in-time recovery", recovery?["PointInTimeRecoveryStatus"]?.text == "ENABLED"),
     ]

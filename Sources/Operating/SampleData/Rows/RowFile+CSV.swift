@@ -7,7 +7,7 @@ extension RowFile {
     var layout = CSVLayout(keys: table.keys.map { Array($0.utf8) })
     for name in table.types.keys { layout.types[Array(name.utf8)] = table.type(of: name) }
     layout.numbers = numbers.map { Array($0.utf8) }
-    let reader = FileFormat.csv.reader(of: WholeSource(text), compression: .none, layout: layout)
+    let reader = FileFormat.csv.reader(ofText: WholeSource(text), layout: layout)
     let rows = try Self.rows(of: reader, in: table) { $0.cause }
     try self.init(rows, of: table, notes: reader.notes + Self.notesOnNumbers(in: rows, of: table))
   }

@@ -20,7 +20,7 @@ extension RowFile {
 
   /// Ion text with records `{Item: {…}}`.
   package init(ion text: String, of table: RowTable) throws(RowError) {
-    let reader = FileFormat.ion.reader(of: WholeSource(Array(text.utf8)), compression: .none, layout: CSVLayout())
+    let reader = FileFormat.ion.reader(ofText: WholeSource(Array(text.utf8)), layout: CSVLayout())
     // The reader's own cause may quote a value.
     let rows = try Self.rows(of: reader, in: table) { _ in
       "the record is not a valid item in Ion, such as {Item: {id: \"a\"}}"
@@ -47,7 +47,7 @@ extension RowFile {
   private static func next(of reader: any FileRecordReader) throws(RowError) -> FileRecord? {
     do { return try reader.next() } catch {
       let fault = error as? FileFault
-      throw refusal(fault?.cause ?? "the file cannot be read", line: fault?.line)
+      throw refusal(fault?.message ?? "the file cannot be read", line: fault?.line)
     }
   }
 

@@ -28,7 +28,9 @@ struct CodeRow {
         while let record = try reader.next() { rows.append(try CodeRow(record, file: file)) }
         return rows
       } catch let fault as FileFault {
-        guard fault.cause.contains("'\(key)'") else { throw CodeTableError(file: file, line: fault.line, fault.cause) }
+        guard fault.cause.contains("'\(key)'") else {
+          throw CodeTableError(file: file, line: fault.line, fault.message)
+        }
       }
     }
     throw CodeTableError(

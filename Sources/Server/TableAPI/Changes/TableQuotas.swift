@@ -2,10 +2,10 @@ internal import Catalog
 internal import DataAPI
 internal import Dates
 internal import Environment
+internal import Items
 
 /// The default quotas of an AWS account on a table's throughput and class. `gantry local` only warns of them.
 struct TableQuotas {
-  static let unitsMax = 40_000
   private static let freeDecreases: UInt64 = 4
   private static let decreaseIntervalMs: UInt64 = 3_600_000
   private static let classPeriodMs = 30 * ThroughputHistory.dayMs
@@ -31,12 +31,12 @@ struct TableQuotas {
   private func check(_ new: Throughput, after old: Throughput?, of index: String?) throws(APIError) {
     let (place, kind) = index.map { (" for index \($0)", "index") } ?? ("", "table")
     let figures = [(new.readUnits, old?.readUnits, "Read"), (new.writeUnits, old?.writeUnits, "Write")]
-    for (units, oldUnits, name) in figures where units > Self.unitsMax && units > oldUnits ?? 0 {
+    for (units, oldUnits, name) in figures where units > ThroughputQuota.unitsMax && units > oldUnits ?? 0 {
       try refuse(
-        "more than \(Self.unitsMax) capacity units for a table or index",
+        "more than \(ThroughputQuota.unitsMax) capacity units for a table or index",
         "The requested \(name)CapacityUnits\(place), \(units), is above the per \(kind) maximum for the account in "
-          + "\(service.region). Per table maximum: \(Self.unitsMax). Refer to the Amazon DynamoDB Developer Guide for "
-          + "current limits and how to request higher limits.")
+          + "\(service.region). Per table maximum: \(ThroughputQuota.unitsMax). Refer to the Amazon DynamoDB "
+          + "Developer Guide for current limits and how to request higher limits.")
     }
   }
 

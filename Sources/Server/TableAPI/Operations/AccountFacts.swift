@@ -12,7 +12,7 @@ package enum AccountFacts {
     writer.beginObject()
     for (name, units) in [
       ("AccountMaxReadCapacityUnits", 80_000), ("AccountMaxWriteCapacityUnits", 80_000),
-      ("TableMaxReadCapacityUnits", TableQuotas.unitsMax), ("TableMaxWriteCapacityUnits", TableQuotas.unitsMax),
+      ("TableMaxReadCapacityUnits", ThroughputQuota.unitsMax), ("TableMaxWriteCapacityUnits", ThroughputQuota.unitsMax),
     ] as [(StaticString, Int)] {
       writer.key(name)
       writer.integer(units)

@@ -50,7 +50,8 @@ struct BulkPutReports {
     guard request.outputTypes?.contains("ERROR") == true else { return }
     let arn: String = arn(of: object)
     // Later on, our own cause warns of the items that were put.
-    let cause: String = fault.isOfCompression && records == 0 ? "The S3 object could not be decompressed" : fault.cause
+    let cause: String =
+      fault.isOfCompression && records == 0 ? "The S3 object could not be decompressed" : fault.message
     errors.add { Self.write(reportedCause(cause), arn, (nil, fault.line), to: &$0) }
   }
 

@@ -76,7 +76,7 @@ private final class ImportRun {
         }
       }
     case .end(let object, _, let fault, let notes):
-      if let fault { note(fault.cause, object.name, line: fault.line) }
+      if let fault { note(fault.message, object.name, line: fault.line) }
       for note: String in notes {
         current.warnings.add(note, object: object.name)
         logger.notice("an import made an assumption", metadata: ["object": "\(object.name)", "note": "\(note)"])

@@ -58,10 +58,9 @@ final class ImportReader: @unchecked Sendable {
     } catch let fault as FHIRRefusal {
       refusal = fault
     } catch let fault as FileFault {
-      // The advice after the semicolon is for the import of a table.
       let advice = fault.isOfCompression ? "Its resources may be missing or wrong" : "Save it as NDJSON in UTF-8"
       let line = fault.line.map { " (line \($0))" } ?? ""
-      refusal = .invalid("\(fault.cause.prefix { $0 != ";" })\(line). \(advice). Import it again.")
+      refusal = .invalid("\(fault.cause)\(line). \(advice). Import it again.")
     }
     (place.isAtEnd, objects, followsBrokenText) = (true, nil, false)
     return ImportEntry(endOf: place, refusal: refusal)

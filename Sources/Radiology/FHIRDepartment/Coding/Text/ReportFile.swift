@@ -57,7 +57,7 @@ package struct ReportFile: Sendable {
     if let fault = decoder.fault {
       // The decoder's own words for a fault without a line are about tables, or quote the sender's charset.
       guard let line = fault.line else { throw CodingFailure.lasting("The file's format or charset is unknown.") }
-      throw CodingFailure.lasting("Line \(line): \(fault.cause).")
+      throw CodingFailure.lasting("Line \(line): \(fault.message).")
     }
     let isHTML = opening.hasPrefix("<") && ["html", "<body", "<div", "<p>"].contains { opening.contains($0) }
     return try form == .html || isHTML ? ReportHTML(decoded).text : text
