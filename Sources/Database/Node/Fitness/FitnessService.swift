@@ -30,9 +30,9 @@ final class FitnessService: NodeService {
 
   func isAvoided(_ peer: NodeID, now: Instant) -> Bool { standing(of: peer, now: now) ?? .fit != .fit }
 
-  func peersAtReserve(now: Instant) -> Set<NodeID> {
-    Set(links.keys.lazy.filter { [links] in links[$0]?.report(now: now)?.isAtReserve == true })
-  }
+  func isAtReserve(_ peer: NodeID, now: Instant) -> Bool { links[peer]?.report(now: now)?.isAtReserve == true }
+
+  func isAnyPeerAtReserve(now: Instant) -> Bool { links.keys.contains { isAtReserve($0, now: now) } }
 
   func received(_ frame: [UInt8], from peer: NodeID, now: Instant) {
     guard let pulse = try? Pulse(frame) else { return }

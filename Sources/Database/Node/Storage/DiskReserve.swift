@@ -1,9 +1,11 @@
+import Store
+
 /// What a node may still write, judged by the free space of its file system (docs/internals/disks.md). Sizes are bytes.
 ///
 /// New data stops while the reserve is free. Flushes, the removal of data and a start use the reserve.
 struct DiskReserve {
-  /// A small disk keeps a quarter of its size instead.
-  private static let bytesMax = 256 << 20
+  /// A small disk keeps a quarter of its size instead. So the stores always save space before new data stops.
+  private static let bytesMax = SortedFileLimits.lowDiskBytes
   /// A row is written to SQLite's log and then to the database, and three nodes may share the file system.
   private static let diskBytesPerUnflushedByte = 6
 

@@ -21,8 +21,8 @@ final class SpaceService: NodeService {
   private(set) var isTight = false
   /// The disk may not hold more than what waits for a flush already.
   private(set) var awaitsFlush = false
-  /// The other nodes that have reached their reserve.
-  private var fullPeers: Set<NodeID> = []
+  /// Whether another node had reached its reserve at the last tick. Each write asks.
+  private var isAnyPeerFull = false
 
   init(_ node: Node) { self.node = node }
 
@@ -31,14 +31,16 @@ final class SpaceService: NodeService {
   var isReserveSpent: Bool { reserve?.isSpent ?? false }
 
   /// Whether this node or another has reached its reserve.
-  var isAnyReserveReached: Bool { isReserveReached || !fullPeers.isEmpty }
+  var isAnyReserveReached: Bool { isReserveReached || isAnyPeerFull }
 
   /// The voters that have reached their reserve, if the others are no majority. Otherwise none.
   ///
   /// A follower cannot skip entries. So its leader must stop while a majority still has room for the entries that delete.
   func fullVoters(of replica: Replica) -> [NodeID] {
     let voters: [NodeID] = replica.raft.membership.voters.map(\.node)
-    let full = voters.filter { $0 == node.configuration.node ? isReserveReached : fullPeers.contains($0) }
+    let full = voters.filter {
+      $0 == node.configuration.node ? isReserveReached : node.fitness.isAtReserve($0, now: node.time)
+    }
     return 2 * (voters.count - full.count) > voters.count ? [] : full
   }
 
@@ -51,7 +53,7 @@ final class SpaceService: NodeService {
   func tick(now: Instant) {
     guard let measure = node.configuration.measureDisk else { return }
     if let due = measureAt, due <= now { run(measure) }
-    fullPeers = node.fitness.peersAtReserve(now: now)
+    isAnyPeerFull = node.fitness.isAnyPeerAtReserve(now: now)
     guard let reserve else { return }
     let unflushedBytes: Int = node.active.reduce(0) { sum, replica in
       sum + replica.store.unflushedBytes + (reserve.countsPages ? replica.store.unflushedPageBytes : 0)
@@ -74,5 +76,6 @@ final class SpaceService: NodeService {
     guard let space else { return }
     let freePageBytes: Int = node.replicas.reduce(0) { $0 + $1.store.freePageBytes }
     reserve = DiskReserve(space, freePageBytes: freePageBytes, wasReached: isReserveReached)
+    if isReserveReached { Probes.hit(.diskIsDownToItsReserve) }
   }
 }

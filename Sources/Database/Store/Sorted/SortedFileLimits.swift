@@ -24,7 +24,10 @@ public struct SortedFileLimits: Sendable {
   /// Tells the free space of the disk, or nil if that is unknown. It is called on the storage thread.
   public var freeDiskBytes: @Sendable () -> UInt64? = { nil }
   /// There are sorted files only while the disk has this much room, and four times their size more.
-  public var freeDiskBytesMin: Int = 256 << 20
+  public var freeDiskBytesMin: Int = Self.lowDiskBytes
+
+  /// Below this free space stores save space, at a cost in speed. The node's reserve is no larger.
+  public static let lowDiskBytes: Int = 256 << 20
 
   public init() {}
 
@@ -32,6 +35,9 @@ public struct SortedFileLimits: Sendable {
   func hasRoom(forFiles bytes: Int) -> Bool { freeDiskBytes().map { $0 >= freeDiskBytesMin + 4 * bytes } ?? true }
 
   /// SQLite's log is then kept short, and its file is emptied by each checkpoint.
+  ///
+  /// The node's verdict on its reserve would come too late: a job needs the free space as it is between its steps, and a
+  /// small disk needs a short log long before it refuses writes.
   var isDiskLow: Bool { !hasRoom(forFiles: 0) }
 
   /// Each row that a step removes may add a page to SQLite's log. A step takes an eighth of the free space at most.
