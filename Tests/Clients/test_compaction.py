@@ -9,7 +9,6 @@ from contextlib import suppress
 import boto3
 import pytest
 from clusters import BINARY, LocalCluster, gantry
-from waiting import until
 
 ITEM_BYTES = int(os.environ.get("GANTRY_COMPACTION_ITEM_BYTES", "1500"))
 ITEMS = int(os.environ.get("GANTRY_COMPACTION_MB", "6")) * 1_000_000 // ITEM_BYTES
@@ -133,15 +132,20 @@ def test_a_quiet_stream_does_not_keep_the_files_of_a_busy_one(site):
                 total += file.stat().st_size
         return total >> 20
 
-    peak, quiet = 0, []
-    for number in range(1000):
+    def overwrite(number):
         client.put_item(TableName="busy", Item={"id": {"S": str(number % 10)}, "note": {"S": f"{number:06}" * 50_000}})
-        if number % 50 == 0:
+        return mebibytes()
+
+    peak, quiet = 0, []
+    with ThreadPoolExecutor(4) as pool:
+        for number in range(0, 1000, 50):
             quiet.append({"id": {"S": str(number)}})
             client.put_item(TableName="quiet", Item=quiet[-1])
-            peak = max(peak, mebibytes())
+            peak = max(peak, *pool.map(overwrite, range(number, number + 50)))
     print(f"The stream files took {peak} MiB at most, and {mebibytes()} MiB at the end.")
-    until(lambda: mebibytes() <= 8 * 5 // 4 + 128)
+    # The manual's bound. The four clients add less than 8 MiB during a round of trimming.
+    records, file = 8 + 8, 4
+    assert peak <= records * 5 // 4 + 3 * file + records
     assert compact(site.data).returncode == 0
     print(f"After a compaction they take {mebibytes()} MiB.")
     assert mebibytes() <= 9

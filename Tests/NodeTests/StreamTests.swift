@@ -1,6 +1,7 @@
 import Catalog
 import Environment
 import Items
+import Journal
 import Messages
 import Raft
 import Replicas
@@ -13,9 +14,9 @@ import Testing
 @Suite struct StreamTests {
   private static let startedAtMs: UInt64 = 10
 
-  private static func command() -> CatalogCommand {
+  private static func command(_ name: String = "patients") -> CatalogCommand {
     let key = KeySchema(partition: .init(name: Array("PK".utf8), type: .string))
-    let definition = TableDefinition(name: "patients", key: key, attributes: key.attributes, stream: .newAndOldImages)
+    let definition = TableDefinition(name: name, key: key, attributes: key.attributes, stream: .newAndOldImages)
     return .createTable(definition, createdAtMs: startedAtMs, uniqueID: [UInt8](repeating: 7, count: 16))
   }
 
@@ -142,5 +143,34 @@ import Testing
     let page = try page(cluster.ask(read(table), shard: ShardID(1)))
     #expect(page.records.map(\.sequence) == kept)
     #expect(page.records.last?.key == ItemWrite.put(table, "i39").key)
+  }
+
+  /// Each tick brings more than a slice, and more than one of six tables keeps.
+  @Test(arguments: [1, 6]) func trimmingKeepsPaceWithWrites(tableCount: Int) throws {
+    let (bound, valueBytes, putsPerTick) = (2 << 20, 200_000, 12)
+    let node = TestNode(
+      NodeConfiguration(
+        cluster: TestNode.cluster, node: NodeID(1), nodes: [NodeID(1)], shards: 1, replication: 1,
+        dataDirectory: "/data", journal: JournalConfiguration(segmentBytes: 4 << 20)))
+    node.configuration.streams.bytesMax = UInt64(bound)
+    try node.start()
+    #expect(node.run { node.isServing })
+    let tables: [TableID] = try (0..<tableCount).map { number in
+      guard case .table(let table) = try node.command(Self.command("table\(number)")),
+        node.run(until: { node.status(of: "table\(number)") == .active })
+      else { throw TestFailure("No table was made.") }
+      return table.id
+    }
+    let shard = try #require(node.running.replica(GroupID(ShardID(1)))?.shard)
+    let value = [UInt8](repeating: 1, count: valueBytes)
+    for tick in 0..<5 {
+      for put in 0..<putsPerTick {
+        #expect(node.ask(.write(.put(tables[put % tableCount], "i\(tick)-\(put)", value)))?.isWritten == true)
+      }
+      node.tick()
+      node.runJobs()
+      let kept: [Int] = tables.map { Int(shard.streams.bytes(of: $0)) }
+      #expect((bound / 2...bound).contains(kept.reduce(0, +)), "after tick \(tick)")
+    }
   }
 }

@@ -64,6 +64,53 @@ extension StoreWorld {
     try world.check()
   }
 
+  @Test func nearlyDeadFilesGoHoweverMuchIsAlive() throws {
+    var world = try StoreWorld.packing(disk)
+    for first in stride(from: 1, to: 160, by: 4) {
+      world.append(2, first...first + 3, bytes: fileBytes / 4)
+      world.run(world.flushJob())
+    }
+    try world.fill(rounds: 8) { world in
+      #expect(world.tidy() == nil)
+      #expect(world.rowFileBytes <= world.liveBytes + 3 * fileBytes)
+    }
+  }
+
+  @Test func onePackingTakesAllFilesThatAreNearlyDead() throws {
+    var world = try StoreWorld.packing(disk)
+    try world.fill(rounds: 10)
+    var packings = 0
+    while let job = world.tidyingJob() {
+      if job.kind == .merge { packings += 1 }
+      #expect(world.run(job) == nil)
+    }
+    #expect(packings == 1 && world.rowFileBytes < 3 * fileBytes)
+  }
+
+  /// Between two jobs that reclaim, files die and one keeps only a quiet row.
+  @Test func filesThatDieMeanwhileDoNotHoldPackingBack() throws {
+    var world = try StoreWorld.packing(disk)
+    for _ in 0..<30 {
+      try world.fill(rounds: 1)
+      try world.fill(rounds: 2, hasQuietStrand: false)
+      while world.store.needsCheckpoint { try #require(world.run(world.store.checkpoint()) == nil) }
+      #expect(world.run(world.tidyingJob()) == nil)
+    }
+    #expect(world.rowFileBytes < 12 * fileBytes)
+    try world.reopen()
+    try world.check()
+  }
+
+  @Test func filesFollowTheBoundUnlessTheyHoldABacklog() {
+    func mebibytes(bound: UInt64, held: UInt64) -> UInt64 {
+      var keys = AppendedKeys(prefix: [0xFE], strandBytes: 2)
+      keys.fitFiles(toBound: bound << 20)
+      return keys.fullBytes(ofLast: [.init(number: 1, end: held << 20)]) >> 20
+    }
+    #expect([1, 128, 1_024].map { mebibytes(bound: $0, held: $0) } == [4, 16, 64])
+    #expect(mebibytes(bound: 8, held: 100) == 64)
+  }
+
   @Test func aSingleStrandIsNeverCopied() throws {
     var world = try StoreWorld.packing(disk)
     try world.fill(rounds: 20, hasQuietStrand: false) { world in

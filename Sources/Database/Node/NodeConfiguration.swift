@@ -60,7 +60,7 @@ public struct NodeConfiguration: Sendable {
   public var storageFlushBytesMin = 1 << 20
   /// Records of changes are written to their file once they take so much memory, before the flush that they are part of.
   public var appendedBytesMax = 1 << 20
-  /// Size of a file of such records, in bytes; nil: as ``AppendedKeys`` has it.
+  /// Size of a file of such records, in bytes; nil: it follows the bound of ``streams``.
   public var appendedFileBytes: UInt64?
   /// A replica without a write for this long is flushed.
   public var idleFlushDelay: Span

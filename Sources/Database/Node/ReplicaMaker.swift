@@ -62,7 +62,11 @@ struct ReplicaMaker {
     if let bytes = configuration.storePageBytes { store.pageBytes = bytes }
     if group != .metadata {
       store.appended = ShardMachine.appendedRows
-      if let bytes = configuration.appendedFileBytes { store.appended?.fileBytes = bytes }
+      if let bytes = configuration.appendedFileBytes {
+        store.appended?.fileBytes = bytes
+      } else {
+        store.appended?.fitFiles(toBound: configuration.streams.bytesMax)
+      }
     }
     return store
   }

@@ -29,8 +29,10 @@ extension Replica {
   }
 
   /// Puts a command of this leader's own in the log; nobody waits for it. False if it cannot.
-  public func propose(_ command: ShardCommand) -> Bool {
-    guard isServing, !isSwitching, raft.cachedBytes < Self.backlogBytesMax / 2 else { return false }
+  ///
+  /// - Parameter isUrgent: it does not give way to a backlog of writes. The caller must bound such commands itself.
+  public func propose(_ command: ShardCommand, isUrgent: Bool = false) -> Bool {
+    guard isServing, !isSwitching, isUrgent || raft.cachedBytes < Self.backlogBytesMax / 2 else { return false }
     if command.changesItems, shard?.isClosed == true { return false }
     return append(command.encode()) != nil
   }

@@ -9,9 +9,12 @@ extension ShardStore {
   /// - Parameter metadata: as for ``flush(metadata:)``.
   public func reclaim(metadata: @autoclosure () -> [UInt8]) -> StoreJob? {
     guard needsReclaim, runningJobs.isEmpty, let index = openReader.appended?.index else { return nil }
-    if index.hasDeadFile { isFlushForced = true }
     if isFlushForced || frozen != nil { return flush(metadata: metadata()) }
-    return index.cheapestPacking(taken: droppedNumbers).map { pack($0) }
+    // Under load another file dies during each flush. So a packing must not wait until none is dead.
+    if index.needsPacking, let packing = index.cheapestPacking(taken: droppedNumbers) { return pack(packing) }
+    guard index.hasDeadFile else { return nil }
+    isFlushForced = true
+    return flush(metadata: metadata())
   }
 
   var droppedNumbers: [UInt64] { droppedFiles.map(\.file.number) }

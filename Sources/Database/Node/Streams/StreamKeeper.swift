@@ -1,21 +1,28 @@
+import Bytes
 import Environment
 import Messages
 import Raft
 import Replicas
 import Shards
 
-/// Trims the streams of the shards that the node leads, by age and by size. Each log entry removes one slice of
-/// records. The next leader needs none of this state.
+/// Trims the streams of the shards that the node leads, by age and by size. Each log entry removes the oldest
+/// records of one table. The next leader needs none of this state.
 final class StreamKeeper: NodeService {
+  private typealias Weights = [(table: TableID, weight: CopyTally.Weight)]
+  /// A table, and the bytes that it gives up however young they are.
+  private typealias Cut = (table: TableID, bytes: UInt64)
+
   private struct Led {
+    /// ``ShardStreams/addedBytes`` at the last weighing.
+    var addedBytes: UInt64
     /// The table that was looked at last.
     var turn: TableID?
     /// After a pass that found nothing to trim, the next waits until then, unless the streams exceed their bound.
     var restsUntil = Instant.zero
     /// The entry of the last slice. The next slice waits until it is applied.
     var proposed: LogIndex = 0
-    /// The table with the largest streams, and the bytes by which the shard exceeds its bound.
-    var excess: (table: TableID, bytes: UInt64)?
+    /// Empty while the shard is within its bound.
+    var cuts: [Cut] = []
     /// What streams keep, with the copies between their records.
     var bytes: UInt64 = 0
     var copies: [TableID: CopyTally] = [:]
@@ -27,6 +34,10 @@ final class StreamKeeper: NodeService {
 
   /// Weighing looks at every table with a stream.
   private static let weighInterval = Span.seconds(1)
+  /// So many new bytes are weighed at the next tick.
+  private static let weighBytes: UInt64 = 1 << 20
+  /// Trimming reads what it removes. So a round cuts what was added since the last round, and at most this much more.
+  private static let catchUpBytes: UInt64 = 1 << 20
   private static let rest = Span.seconds(1)
 
   /// The bytes that a led shard keeps for the streams of all tables, as last measured.
@@ -44,7 +55,7 @@ final class StreamKeeper: NodeService {
     led.keep(among: node.active) { $0.shard?.streams.tables.isEmpty == false }
     for replica in node.active {
       guard let shard = replica.shard, !shard.streams.tables.isEmpty, replica.isServing else { continue }
-      let place = led.place(of: replica, new: Led())
+      let place = led.place(of: replica, new: Led(addedBytes: shard.streams.addedBytes))
       guard replica.raft.applied >= led[place].proposed else { continue }
       Self.weigh(&led[place], shard, bounds, now: now)
       Self.trim(&led[place], replica, shard, bounds, now: now, atMs: timeMs ?? 0)
@@ -52,15 +63,16 @@ final class StreamKeeper: NodeService {
     }
   }
 
-  /// Beyond the bound the table that keeps the most gives up its oldest records, however young they are. Only changes
-  /// count: a copy of a large table would push out all of them.
+  /// Only changes count against the bound: a copy of a large table would push out all of them.
   private static func weigh(
     _ led: inout Led, _ shard: ShardMachine, _ bounds: NodeConfiguration.Streams, now: Instant
   ) {
-    let isDue = led.excess != nil || led.weighedAt.map { now.since($0) >= weighInterval } ?? true
-    guard isDue else { return }
+    let added: UInt64 = shard.streams.addedBytes - min(led.addedBytes, shard.streams.addedBytes)
+    let isStale: Bool = led.weighedAt.map { now.since($0) >= weighInterval } ?? true
+    guard isStale || added >= weighBytes || !led.cuts.isEmpty else { return }
     led.weighedAt = now
-    var weights: [(table: TableID, weight: CopyTally.Weight)] = []
+    led.addedBytes = shard.streams.addedBytes
+    var weights: Weights = []
     var copies: [TableID: CopyTally] = [:]
     led.bytes = 0
     for table in shard.streams.tables {
@@ -73,15 +85,29 @@ final class StreamKeeper: NodeService {
     }
     led.copies = copies
     let sum: UInt64 = weights.reduce(0) { $0 + $1.weight.changes }
-    let heaviest: TableID? = weights.max { $0.weight.changes < $1.weight.changes }?.table
-    led.excess = sum > bounds.bytesMax ? heaviest.map { ($0, sum - bounds.bytesMax) } : nil
+    let excess: UInt64 = sum - min(sum, bounds.bytesMax)
+    led.cuts = cuts(of: min(excess, added + catchUpBytes), from: weights, bounds)
     if led.bytes > bounds.bytesMax { findCopies(&led, shard, weights) }
   }
 
+  /// The tables that keep the most give up their records first. Each may keep half of an even share of the bound, so
+  /// that a burst of other tables does not take its newest records.
+  private static func cuts(of bytes: UInt64, from weights: Weights, _ bounds: NodeConfiguration.Streams) -> [Cut] {
+    guard bytes > 0 else { return [] }
+    let keptBytes: UInt64 = bounds.bytesMax / UInt64(2 * weights.count)
+    var left = bytes
+    var cuts: [Cut] = []
+    for (table, weight) in weights.ordered(by: { $0.weight.changes > $1.weight.changes }) {
+      guard left > 0, weight.changes > keptBytes else { break }
+      let cut: UInt64 = min(left, weight.changes - keptBytes)
+      cuts.append((table, cut))
+      left -= cut
+    }
+    return cuts
+  }
+
   /// Reads one slice of the table with the most unread bytes. The next tick weighs again.
-  private static func findCopies(
-    _ led: inout Led, _ shard: ShardMachine, _ weights: [(table: TableID, weight: CopyTally.Weight)]
-  ) {
+  private static func findCopies(_ led: inout Led, _ shard: ShardMachine, _ weights: Weights) {
     guard let (table, weight) = weights.max(by: { $0.weight.unread < $1.weight.unread }), weight.unread > 0,
       let feed: FeedState = shard.feed(of: table)
     else { return }
@@ -93,25 +119,27 @@ final class StreamKeeper: NodeService {
     _ led: inout Led, _ replica: Replica, _ shard: ShardMachine, _ bounds: NodeConfiguration.Streams, now: Instant,
     atMs: UInt64
   ) {
-    guard led.excess != nil || led.restsUntil <= now,
-      let table = led.excess?.table ?? shard.streams.tables.first(where: { $0 > led.turn ?? TableID(0) })
-        ?? shard.streams.tables.first
-    else { return }
-    led.turn = table
+    let tables: [TableID] = shard.streams.tables
+    var cuts: [Cut] = led.cuts
+    if cuts.isEmpty {
+      guard led.restsUntil <= now else { return }
+      cuts = [(tables.first { $0 > led.turn ?? TableID(0) } ?? tables[0], 0)]
+    }
     let beforeMs = atMs > bounds.retentionMs ? atMs - bounds.retentionMs : nil
-    if table == shard.streams.tables.last { led.restsUntil = now + rest }
     let isFull: Bool = led.bytes > bounds.bytesMax
-    guard beforeMs != nil || isFull else { return }
-    // If the store cannot be read, its other readers report it.
-    guard
-      let trim = try? shard.streams.nextTrim(
-        of: table, beforeMs: beforeMs, excessBytes: led.excess?.bytes ?? 0, dropsCopies: isFull),
-      replica.propose(.trim(trim))
-    else { return }
-    Probes.hit(.streamGivesUpRecords)
-    led.proposed = replica.raft.last.index
-    // There may be more: it is looked at again.
-    led.turn = TableID(table.rawValue - 1)
-    led.restsUntil = .zero
+    for (table, bytes) in cuts {
+      led.turn = table
+      if table == tables.last { led.restsUntil = now + rest }
+      // If the store cannot be read, its other readers report it.
+      guard beforeMs != nil || isFull,
+        let trim = try? shard.streams.nextTrim(of: table, beforeMs: beforeMs, excessBytes: bytes, dropsCopies: isFull),
+        replica.propose(.trim(trim), isUrgent: bytes > 0)
+      else { continue }
+      Probes.hit(.streamGivesUpRecords)
+      led.proposed = replica.raft.last.index
+      // There may be more: it is looked at again.
+      led.turn = TableID(table.rawValue - 1)
+      led.restsUntil = .zero
+    }
   }
 }

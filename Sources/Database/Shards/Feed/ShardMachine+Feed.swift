@@ -109,6 +109,7 @@ extension ShardMachine {
     if table.isArchived { archive.revision += 1 }
     table.feed.end = record.sequence
     table.feed.endBytes += record.weight
+    streams.addedBytes += record.weight
     record.feedBytes = table.feed.endBytes
     if let version = record.version, !table.feed.regions.isEmpty {
       if record.region != nil || version.region == table.settings.replication?.region { table.feed.endCount += 1 }

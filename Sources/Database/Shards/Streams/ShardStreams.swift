@@ -9,6 +9,8 @@ public final class ShardStreams: ShardFeature {
   private unowned let shard: ShardMachine
   /// For each disabled stream, by table and start time: how far back its last record was searched for.
   private var endsSought: [TableID: [UInt64: UInt64]] = [:]
+  /// The weight of all records that this machine has added to any feed. It is not replicated.
+  public internal(set) var addedBytes: UInt64 = 0
 
   init(_ shard: ShardMachine) { self.shard = shard }
 
@@ -99,7 +101,7 @@ public final class ShardStreams: ShardFeature {
   ///
   /// - Parameters:
   ///   - beforeMs: records of that logical time and older are due; nil: none for its age.
-  ///   - excessBytes: so much is due besides, oldest first, however young it is.
+  ///   - excessBytes: so much is due besides, oldest first, however young it is. The bounds of a slice do not limit it.
   ///   - dropsCopies: copies for regions and indexes are due too, unless an older record stays.
   public func nextTrim(
     of id: TableID, beforeMs: UInt64?, excessBytes: UInt64 = 0, dropsCopies: Bool = false
@@ -115,8 +117,9 @@ public final class ShardStreams: ShardFeature {
       let record = try ChangeRecord(sequence: try FeedRow.sequence(of: key), value)
       let isOld = beforeMs.map { record.timeMs <= $0 } ?? false
       let isSpare: Bool = dropsCopies && record.flags.contains(.isImage)
-      let isDue = isOld || isSpare || trim.bytes < feed.expiredBytes + excessBytes
-      guard isDue, count < StreamTrim.recordsMax, bytes < StreamTrim.bytesMax else {
+      let isExcess: Bool = trim.bytes < feed.expiredBytes + excessBytes
+      let fitsSlice: Bool = count < StreamTrim.recordsMax && bytes < StreamTrim.bytesMax
+      guard isExcess || (fitsSlice && (isOld || isSpare)) else {
         kept = record.sequence
         return .stop
       }

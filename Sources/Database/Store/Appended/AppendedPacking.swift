@@ -30,6 +30,11 @@ extension AppendedIndex.Usage {
   /// Files may keep one dead byte for this many live ones. It is also the most that a packing copies to free a byte.
   static let liveBytesPerDeadByte = 4
 
+  /// Packing is cheap if it frees so many bytes for each one that it copies.
+  private static let deadBytesOfCheapPacking = 16
+
+  var isNearlyDead: Bool { live * Self.deadBytesOfCheapPacking <= dead }
+
   var isWorthPacking: Bool { live <= Self.liveBytesPerDeadByte * dead }
 
   fileprivate var liveShare: Double { Double(live) / Double(live + dead) }
@@ -41,22 +46,33 @@ extension AppendedIndex {
   /// files few, and does not copy large ones again and again.
   private static let smallFileDivisor = 4
 
-  /// Whether the files before the newest keep too many dead bytes. One file's worth is free, so that a single strand,
-  /// whose files die one after the other, is never copied.
-  var isWasteful: Bool {
-    guard files.count > 1, let newest = files.last else { return false }
-    return total.dead - usage(of: newest).dead > total.live / Usage.liveBytesPerDeadByte + Int(keys.fileBytes)
+  /// Whether the files before the newest keep too many dead bytes.
+  var isWasteful: Bool { total.dead > keys.fileBytes && keepTooMuch(olderUsages) }
+
+  /// Whether they would still do so after a flush.
+  var needsPacking: Bool { keepTooMuch(olderUsages.filter { $0.live > 0 }) }
+
+  private var olderUsages: [Usage] { files.dropLast().map(usage(of:)) }
+
+  /// One file's worth is free, so that a single strand, whose files die one after the other, is hardly ever copied.
+  /// Files that are costly to pack may keep more.
+  private func keepTooMuch(_ usages: [Usage]) -> Bool {
+    let dead: Int = usages.reduce(0) { $0 + $1.dead }
+    let cheap: Int = usages.filter(\.isNearlyDead).reduce(0) { $0 + $1.dead }
+    return cheap > keys.fileBytes || dead > total.live / Usage.liveBytesPerDeadByte + Int(keys.fileBytes)
   }
 
   /// Whether a flush would drop a file.
   var hasDeadFile: Bool { files.dropLast().contains { usage(of: $0).live == 0 } }
 
-  /// Packs the file that frees the most for each copied byte. Nil if none is worth it.
+  /// Packs the newest file that is nearly dead, because that takes the others before it along. If there is none, it packs
+  /// the file that frees the most for each copied byte. Nil if none is worth it.
   func cheapestPacking(taken: [UInt64]) -> AppendedPacking? {
-    files.indices.dropLast()
-      .filter { usage(of: files[$0]).isWorthPacking && canPack($0, taken) }
-      .min { usage(of: files[$0]).liveShare < usage(of: files[$1]).liveShare }
-      .map(packing)
+    let worthy: [Int] = files.indices.dropLast().filter { usage(of: files[$0]).isWorthPacking && canPack($0, taken) }
+    let last: Int? =
+      worthy.last { usage(of: files[$0]).isNearlyDead }
+      ?? worthy.min { usage(of: files[$0]).liveShare < usage(of: files[$1]).liveShare }
+    return last.map(packing)
   }
 
   /// Packs the newest file below a number that has dead blocks, whatever that costs. Nil if there is none.

@@ -142,7 +142,7 @@ final class AppendedWriter {
 
   /// Makes the file that the next block goes to, where the last is full.
   private func makeRoom() throws(StoreError) {
-    if let last, let end = manifest.files.last?.end, end < keys.fileBytes {
+    if let last, let end = manifest.files.last?.end, end < keys.fullBytes(ofLast: manifest.files) {
       // What stands there from before must not pass for what is written now, should that be lost.
       if !isTrimmed {
         try StoreError.attempt("could not cut \(place.path(of: last.number))") { () throws(DiskError) in
