@@ -349,6 +349,25 @@ import Testing
     #expect(next().commands == [.forgetReplica("eu-west-1", of: table.id)])
   }
 
+  @Test(arguments: [true, false]) mutating func aRegionWithoutTheTableIsAwaitedIfItHadAReplica(hadReplica: Bool) throws
+  {
+    reconciler = TableReconciler(numbers: RequestNumbers(of: .tables, from: 1), replicaRemovalMs: 2_500)
+    let table = try replicated()
+    if hadReplica { _ = catalog.apply(.completeReplica("eu-west-1", of: table.id)) }
+    _ = catalog.apply(
+      hadReplica ? .deleteTable(name: table.name) : .retireReplica(uniqueID: table.uniqueID, region: "us-east-1"))
+    var commands: [CatalogCommand] = []
+    var seconds = 0
+    while commands.isEmpty, seconds < 10 {
+      answer(try #require(next().tasks.first { $0.work == .confirmMissing(region: "eu-west-1") }), .tableNotFound)
+      commands = next().commands
+      now = now + .seconds(1)
+      seconds += 1
+    }
+    #expect(commands == [.abandonReplica(uniqueID: table.uniqueID, region: "eu-west-1")])
+    #expect(seconds == (hadReplica ? 4 : 1) && reconciler.newlyMissing.count == (hadReplica ? 1 : 0))
+  }
+
   /// The node's settings have no rules.
   @Test(arguments: ["eu-west-1", "ap-south-1"])
   mutating func aResidencyRuleStaysWhileItsRegionHasAReplica(region: String) throws {

@@ -145,8 +145,9 @@ final class ChangingRegions {
   func settle() throws {
     test.world.heal()
     if !becomesCalm() {
-      // A region that lost its data while it was leaving may still be listed by some. The manual says what to do.
-      for region in all where wiped.contains(region) && table(in: region)?.awaitsItems == true {
+      // A region that lost its data while it was leaving may still be listed by some. And a replica that leaves waits
+      // for a lost one that lacks its writes. The manual says what to do.
+      for region in all where wiped.contains(region) && table(in: region)?.awaitsItems != false {
         _ = all.contains { remove(region, from: $0) }
       }
       try #require(becomesCalm(), "A change does not end: \(story)")

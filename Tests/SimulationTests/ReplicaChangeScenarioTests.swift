@@ -52,6 +52,23 @@ import Testing
     #expect(regions.holders == [0, 2] && regions.held(by: 2).count == 6)
   }
 
+  @Test func aDeletedReplicaKeepsItsWritesForARegionThatRunsWithoutItsDisks() throws {
+    let regions = try ChangingRegions(seed: 9, count: 2, replicas: [1])
+    let home = regions.test.here
+    let disk = home.disk(NodeID(1))
+    home.wipe(NodeID(1))
+    home.start(NodeID(1))
+    regions.write(in: 1)
+    #expect(regions.deleteTable(in: 1))
+    regions.run(for: .seconds(5))
+    #expect(regions.holders == [1])
+    home.kill(NodeID(1))
+    home.machine(NodeID(1)).disk = disk
+    home.start(NodeID(1))
+    try regions.settle()
+    #expect(regions.holders == [0] && regions.held(by: 0).count == 5)
+  }
+
   @Test func twoNewReplicasDoNotWaitForEachOther() throws {
     let regions = try ChangingRegions(seed: 6, count: 3, replicas: [])
     regions.cut(0, 1)

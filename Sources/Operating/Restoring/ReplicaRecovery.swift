@@ -65,12 +65,14 @@ struct ReplicaRecovery {
     guard try await survey.client(region).client.tableStatus(source.name) == nil else {
       throw CommandError(
         "it is split: \(source.region) has a table of this name too, and the two do not replicate. Copy what you need "
-          + "from one of them, delete that one, and repeat the command")
+          + "from one of them, delete that one, and repeat the command. If it lists a replica in \(region), remove that first"
+      )
     }
     guard !survey.isMasked(source) else {
       throw CommandError(
         "it lives on in \(source.region), but without the attributes that a residency rule withholds. To restore it from "
-          + "the archive, save that table with `gantry copy`, delete it, and repeat the command")
+          + "the archive, save that table with `gantry copy`, remove its replica in \(region), delete it, and repeat the command"
+      )
     }
     refill.source.progress("refilling \(source.name) in \(region) from \(source.region)")
     if let copy = survey.copy(of: source.name, in: region, at: time) {

@@ -52,6 +52,10 @@ struct TableReconciler {
     var verdict: CatalogCommand?
     /// For a disassociation: where the shard's feed ended at its first answer.
     var boundary: UInt64?
+    /// The target is a region that had a replica, and may lack writes that only this region has.
+    var mayBeOwedWrites = false
+    /// Since when that region has answered that it has no table.
+    var missingSince: Instant?
 
     var isForRegion: Bool { if case .region = target { true } else { false } }
 
@@ -69,6 +73,8 @@ struct TableReconciler {
   private var making: [ReplicaOrder] = []
   /// Commands that were handed out and have not shown in the catalog yet.
   private var proposed: [(command: CatalogCommand, retryAt: Instant)] = []
+  /// Regions that a table has just begun to wait for, although they have no replica of it. The owner empties the list.
+  var newlyMissing: [(table: TableID, region: String)] = []
 
   /// What the node's own settings say of residency.
   private let residencies: [TableResidency]
@@ -218,13 +224,27 @@ struct TableReconciler {
       progress[position].verdict = .abandonReplica(uniqueID: progress[position].uniqueID, region: region)
     case (.confirmRemoval(let subject), .table(let table)):
       isDone = !table.replicas.contains { $0.region == subject && $0.status == .deleting && !$0.isAnnounced }
-    case (.confirmRemoval, .tableNotFound), (.confirmMissing, .tableNotFound): isDone = true
+    case (.confirmRemoval, .tableNotFound): isDone = true
+    case (.confirmMissing, .tableNotFound): isDone = givesUp(region, at: position, now: now)
+    case (.confirmMissing, _): progress[position].missingSince = nil
     // A retiring replica still has to send the writes that it accepted.
-    case (.retire, _), (.confirmMissing, _): break
+    case (.retire, _): break
     case (_, .table(let table)): isDone = table.status != .creating
     default: break
     }
     answered(id, isDone: isDone, now: now)
+  }
+
+  /// A region that runs without its disks has no table either, and needs the writes when the disks are back. So its answer
+  /// counts only after `replicaRemovalMs`. A new leader begins that wait anew.
+  private mutating func givesUp(_ region: String, at position: Int, now: Instant) -> Bool {
+    guard progress[position].mayBeOwedWrites else { return true }
+    guard let since = progress[position].missingSince else {
+      progress[position].missingSince = now
+      newlyMissing.append((progress[position].table, region))
+      return false
+    }
+    return now.since(since).milliseconds > Double(replicaRemovalMs)
   }
 
   /// The region of an unfinished replica has no table.
@@ -289,6 +309,7 @@ struct TableReconciler {
           // An earlier question may have come before the region made its table.
           if isActive, !entry.isActiveReplica { entry.tasks = [] }
           entry.isActiveReplica = isActive
+          if case .confirmMissing(let region) = work { entry.mayBeOwedWrites = table.mayOweWrites(to: region) }
           if case .replica(let region) = work, target == .region(region) {
             entry.handover = ReplicaHandover(own: table, waiting: entry.handover?.waiting)
             let isMadeFromHere: Bool = table.replicas.contains { $0.region == region && $0.isMadeFromHere }

@@ -50,6 +50,17 @@ final class TableService: NodeService {
     guard let region = peer.region else { return reconciler.answered(response.id, response.answer, now: now) }
     node.regions.learnMetadataLeader(response.answer, by: peer.node, of: region, now: now)
     reconciler.answered(response.id, from: region, response.answer, now: now)
+    noticeMissingReplicas()
+  }
+
+  private func noticeMissingReplicas() {
+    while let (id, region) = reconciler.newlyMissing.popLast() {
+      guard let table = node.catalog?.table(id) else { continue }
+      node.notice(
+        nil,
+        "The region \(region) has lost its replica of the table \(table.name): check that its disks are mounted. If writes "
+          + "have not arrived there, the table stays DELETING until they do, or for replicaRemovalMs.")
+    }
   }
 
   func take(_ request: Request, to: ReplyTo, now: Instant) -> Bool {

@@ -19,7 +19,7 @@ enum TableWork: Equatable {
   /// Regions are asked whether they have finished telling each other that the replica was given up. Until then their
   /// commands would also remove a replica that is added again.
   case confirmRemoval(region: String)
-  /// A table that is being deleted sends its last writes to the region, unless it turns out to have no table.
+  /// A table that is being deleted sends its last writes to the region, unless that stays without a table.
   case confirmMissing(region: String)
   /// Shards are asked whether their writes have arrived. In the next stage, regions are told to give this replica up.
   case disassociate(Disassociation)
@@ -120,5 +120,12 @@ enum TableWork: Equatable {
       .announceRemoval(region, of: table.id)
     case .leave(let region), .confirmRemoval(let region): .forgetReplica(region, of: table.id)
     }
+  }
+}
+
+extension Table {
+  /// A strong table's writes are with its quorum. A replica that was never finished took none, and may not exist.
+  func mayOweWrites(to region: String) -> Bool {
+    !isStrong && !awaitsItems && replicas.contains { $0.region == region && $0.status != .creating }
   }
 }
