@@ -184,6 +184,18 @@ def test_a_member_that_the_others_have_forgotten_keeps_its_data(site: Cluster, t
     until(lambda: site.run("status")["healthy"])
 
 
+@pytest.mark.parametrize("unreadable", ["data", "data/identity"])
+def test_a_node_whose_data_cannot_be_read_is_not_removed(site: Cluster, tmp_path: Path, unreadable: str) -> None:
+    site.start(THREE)
+    site.run("kill", "n1")
+    path: Path = site.data / "n1" / unreadable
+    path.rename(tmp_path / "aside")
+    # Unlike a lack of rights, a link to itself stops root too.
+    path.symlink_to(path)
+    assert "A file cannot be read" in refusal("cluster", "replace", "n1", "--data", site.data)
+    assert path.is_symlink()
+
+
 def test_a_member_that_was_removed_on_other_disks_is_missed_and_can_be_drained(site: Cluster, tmp_path: Path) -> None:
     site.start(THREE)
     site.run("down")

@@ -78,17 +78,22 @@ package enum Files {
     guard mkdir(path, 0o700) == 0 || errno == EEXIST else { throw .system("cannot create the folder \(path)", errno) }
   }
 
-  package static func names(in folder: String) -> [String] {
-    guard let stream = opendir(folder) else { return [] }
+  /// Empty also if the folder cannot be read.
+  package static func names(in folder: String) -> [String] { namesIfReadable(in: folder) ?? [] }
+
+  /// Empty if the folder does not exist. Nil if another error hides what is in it.
+  package static func namesIfReadable(in folder: String) -> [String]? {
+    guard let stream = opendir(folder) else { return errno == ENOENT ? [] : nil }
     defer { closedir(stream) }
     var names: [String] = []
-    while let entry = readdir(stream) {
+    while true {
+      errno = 0
+      guard let entry = readdir(stream) else { return errno == 0 ? names.sorted() : nil }
       let name = withUnsafePointer(to: &entry.pointee.d_name) { tuple in
         tuple.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
       }
       if name != "." && name != ".." { names.append(name) }
     }
-    return names.sorted()
   }
 
   /// Removes a file, or a folder with all that is in it; follows no symbolic link. Absent: nothing to do.

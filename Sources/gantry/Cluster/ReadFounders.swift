@@ -6,9 +6,8 @@ func readFounders(_ directory: String) throws -> [UInt32]? {
   try RecordedFounders.read(directory, on: RealDisk())
 }
 
-/// A directory that cannot be read tells nothing: a damaged node must stay replaceable.
-func areOfDifferentFoundings(_ one: String, _ other: String) -> Bool {
-  (try? RecordedFounders.areApart(one, other, on: RealDisk())) ?? false
+func areOfDifferentFoundings(_ leaver: String, _ other: String) throws -> Bool {
+  try RecordedFounders.areApart(leaver, other, on: RealDisk())
 }
 
 func readCopies(_ directories: [String]) -> [UInt32: Int]? { RecordedFounders.copies(directories, on: RealDisk()) }

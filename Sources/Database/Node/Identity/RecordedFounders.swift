@@ -18,10 +18,13 @@ public enum RecordedFounders {
   }
 
   /// Whether the nodes of two directories would refuse each other because they are from different foundings of their
-  /// region. False if one has no data.
-  public static func areApart(_ one: String, _ other: String, on disk: any Disk) throws -> Bool {
-    guard let first: Identity = try Identity.read(disk, one), let second: Identity = try Identity.read(disk, other)
-    else { return false }
+  /// region. False if one has no data. Throws if the disk fails, because that may pass.
+  ///
+  /// False also if the leaver's identity was read and is of no use: a damaged node must stay replaceable.
+  public static func areApart(_ leaver: String, _ other: String, on disk: any Disk) throws -> Bool {
+    let first: Identity?
+    do { first = try Identity.read(disk, leaver) } catch is NodeFailure { return false }
+    guard let first, let second: Identity = try Identity.read(disk, other) else { return false }
     return [(first, second), (second, first)].contains { (witness: Identity, peer: Identity) in
       witness.seen.contains { $0.node == peer.node && Founding.differs($0.incarnation, peer.incarnation) }
     }

@@ -311,7 +311,7 @@ public struct MemberCommands: Sendable {
     switch outcome {
     case .accepted(let version): return version
     case .refused(let reason):
-      if let made, !made.holdsReplicas, await change.members()?.lists(made, folder) == false {
+      if let made, !made.mayHoldReplicas, await change.members()?.lists(made, folder) == false {
         try processes.takeOut(made)
       }
       throw CommandError(reason)

@@ -109,9 +109,10 @@ package struct MemberRemains: Sendable {
 
   /// Only a member is given replicas. So a node that has some was a member, and it is the others that have forgotten it.
   private func checkUnused(_ node: DescribedProcess) throws(CommandError) {
-    guard node.holdsReplicas else { return }
+    guard node.mayHoldReplicas else { return }
+    let finding = node.holdsReplicas ? "holds replicas, but" : "has a directory that cannot be read, and"
     throw CommandError(
-      "\(node.name) holds replicas, but the other nodes do not know it. They may run on the wrong data directories: check "
+      "\(node.name) \(finding) the other nodes do not know it. They may run on the wrong data directories: check "
         + "that their disks are mounted. If their data is the right one, move \(node.dataDir) away and repeat the command"
     )
   }

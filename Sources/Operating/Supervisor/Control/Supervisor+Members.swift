@@ -97,10 +97,17 @@ extension Supervisor {
 
   /// Keeps a node that the running ones would shut out: its directory may be the real one, and theirs the empty ones.
   func foundingRefusal(of name: String, _ table: ChildTable) -> ControlAnswer? {
-    guard let areApart, let node: DescribedProcess = table.description.process(named: name), node.holdsReplicas,
-      let nodes: [DescribedProcess] = table.description.region(with: name)?.nodes,
-      nodes.contains(where: { $0.identity?.isAlive == true && areApart(node.dataDir, $0.dataDir) })
+    guard let areApart, let node: DescribedProcess = table.description.process(named: name), node.mayHoldReplicas,
+      let nodes: [DescribedProcess] = table.description.region(with: name)?.nodes
     else { return nil }
+    do {
+      let running = nodes.filter { $0.identity?.isAlive == true }
+      guard try running.contains(where: { try areApart(node.dataDir, $0.dataDir) }) else { return nil }
+    } catch {
+      return .failed(
+        "\(name) may hold data from another founding, which would be deleted. A file cannot be read: \(error). "
+          + "Remove the cause, or move \(node.dataDir) away, and repeat the command")
+    }
     return .failed(
       "\(name) holds data from another founding, which would be deleted. Check that the disks of the other nodes are "
         + "mounted. If their data is the right one, move \(node.dataDir) away and repeat the command")

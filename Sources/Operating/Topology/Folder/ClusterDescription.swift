@@ -53,7 +53,12 @@ package struct DescribedProcess: Equatable, Sendable {
     self.host = host
   }
 
-  package var holdsReplicas: Bool { Files.names(in: dataDir).contains { $0.hasPrefix("shard-") || $0 == "metadata" } }
+  package var holdsReplicas: Bool { Files.names(in: dataDir).contains(where: Self.isReplica) }
+
+  /// True also if the directory cannot be read. This decides whether a node's folder may be removed.
+  package var mayHoldReplicas: Bool { Files.namesIfReadable(in: dataDir)?.contains(where: Self.isReplica) ?? true }
+
+  private static func isReplica(_ name: String) -> Bool { name.hasPrefix("shard-") || name == "metadata" }
 }
 
 /// `cluster.json`: the running cluster, for scripts and for finding orphans.

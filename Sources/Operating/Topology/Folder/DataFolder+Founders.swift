@@ -3,8 +3,8 @@ internal import Settings
 
 /// Gives the founders that a node's data directory records, or nil if it has no data. Throws if it cannot be read.
 public typealias FounderReader = @Sendable (String) throws -> [UInt32]?
-/// Tells whether two data directories of one region are from different foundings.
-public typealias FoundingTest = @Sendable (String, String) -> Bool
+/// Tells whether two data directories of one region are from different foundings. Throws if it cannot read them.
+public typealias FoundingTest = @Sendable (String, String) throws -> Bool
 /// Gives the number of replicas of each group, as the data directories of a region record it. Nil: as in the topology.
 public typealias CopiesReader = @Sendable ([String]) -> [UInt32: Int]?
 
