@@ -1,3 +1,4 @@
+import Catalog
 import Environment
 import Journal
 import Messages
@@ -96,12 +97,20 @@ import Testing
     #expect(refusal(second) == nil)
   }
 
-  @Test func aMissingJournalIsNotANewOne() throws {
+  @Test(arguments: [true, false]) func aStartWithoutTheJournalIsRefusedAndLosesNothing(keepsFolder: Bool) throws {
     let node = try used()
-    for path in node.disk.paths where path.hasPrefix("/data/journal/") { try node.disk.remove(path) }
+    let segments = try node.disk.list("/data/journal")
+    try node.disk.createDirectory("/away")
+    for name in segments { try node.disk.rename("/data/journal/\(name)", to: "/away/\(name)") }
+    if !keepsFolder { try node.disk.remove("/data/journal") }
+    #expect(refusal(node)?.contains("/data/journal is missing or empty") == true)
+    node.kill()
+    try node.disk.createDirectory("/data/journal")
+    for name in segments { try node.disk.rename("/away/\(name)", to: "/data/journal/\(name)") }
     try node.start()
-    #expect(node.running.status.allSatisfy { !$0.isHealthy })
-    #expect(node.running.damage.count == 2)
+    #expect(node.run { node.isServing } && node.running.damage.isEmpty)
+    let table = try #require(node.running.catalog?.table(named: "patients")).id
+    guard case .item(.some)? = node.ask(.read(table, "a")) else { throw TestFailure("The item is lost.") }
   }
 
   /// Power may go at any step of a node's first start; the next start begins again or goes on.

@@ -65,11 +65,14 @@ import Testing
     #expect(victim.running.damage.isEmpty)
   }
 
-  @Test func aMissingJournalIsReplacedAsAWhole() throws {
+  @Test func aJournalWithoutRecordsIsReplacedAsAWhole() throws {
     let (cluster, table) = try cluster()
     let victim = try follower(cluster)
     victim.kill()
-    for path in victim.disk.paths where path.hasPrefix("/data/journal/") { try victim.disk.remove(path) }
+    // The last segment is a spare one.
+    for name in try victim.disk.list("/data/journal").sorted().dropLast() {
+      try victim.disk.remove("/data/journal/\(name)")
+    }
     try victim.start()
     #expect(victim.running.damage.count == 2)
     #expect(cluster.run { cluster.isWhole })

@@ -16,6 +16,14 @@ extension Journal {
     return try opening.finish(chain)
   }
 
+  /// Whether the directory has no segment, and no conversion that is under way. Blocks, and changes nothing.
+  public static func isAbsent(disk: any Disk, directory: String) throws(DiskError) -> Bool {
+    guard try disk.exists(directory) else { return true }
+    let hasSegments = try disk.list(directory).contains { Format.sequence(name: $0) != nil }
+    let isConverting = try disk.exists(JournalConversion.staging(in: directory))
+    return !hasSegments && !isConverting
+  }
+
   /// Blocks. For the time before the journal has threads that work for it.
   func prepareSpares() throws(JournalError) {
     while !isNoSpace, let preparation = try takePreparation() {

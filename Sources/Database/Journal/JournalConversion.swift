@@ -9,7 +9,9 @@ public struct JournalConversion {
   private let directory: String
   private let configuration: JournalConfiguration
 
-  private var staging: String { directory + "/encrypted" }
+  static func staging(in directory: String) -> String { directory + "/encrypted" }
+
+  private var staging: String { Self.staging(in: directory) }
   /// The new journal is complete, and the old one may have lost files.
   private var copiedMark: String { staging + "/copied" }
   /// The old journal is gone: the files in its folder belong to the new one.

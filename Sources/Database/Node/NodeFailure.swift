@@ -28,6 +28,16 @@ public struct NodeFailure: Error, Sendable, CustomStringConvertible {
       """)
   }
 
+  /// A start would put every replica on record as lost, for good. But the journal may only be on a disk that is not mounted.
+  static func missingJournal(_ journal: String, of directory: String) -> NodeFailure {
+    NodeFailure(
+      """
+      \(journal) is missing or empty, although this node has run before. Nothing was changed. Mount its disk or put it \
+      back, and start the node again. If it is lost, move \(directory) away: the node then joins anew if most other nodes \
+      have their data. Otherwise salvage the region, or restore a backup.
+      """)
+  }
+
   static func damagedIdentity(_ path: String) -> NodeFailure {
     NodeFailure("\(path) is damaged: remove the node's data directory and let the node join anew.")
   }

@@ -50,6 +50,9 @@ struct NodeOpening {
     let lock = try takeLock(disk, directory)
     var identity = try Identity.read(disk, directory)
     try identity?.check(Identity(configuration), directory: directory)
+    if identity != nil, try Journal.isAbsent(disk: disk, directory: maker.journalDirectory) {
+      throw NodeFailure.missingJournal(maker.journalDirectory, of: directory)
+    }
     let replicas = identity?.holdings.count { $0.state == .normal } ?? configuration.placedGroups.count
     let shortage = configuration.fileBudget?.shortage(atStartWith: replicas)
     // Stored data gets its try: it may have run with fewer files than are planned for.
