@@ -1,8 +1,9 @@
 import Environment
 import Foundation
-import ObjectStores
 import Settings
 import Testing
+
+@testable import ObjectStores
 
 final class Scratch: Sendable {
   let path: String = NSTemporaryDirectory() + "gantry-objects-\(UUID().uuidString)"
@@ -35,6 +36,16 @@ func failure(_ body: () throws -> Void) -> ObjectStoreError? {
     // The file system's clock moves in ticks.
     #expect(try (0..<10_000).contains { _ in try write("new") != tag })
     #expect(failure { _ = try store.get("a", tag: tag, from: 1, count: 2) }?.kind == .notFound)
+  }
+
+  /// Some file systems list names without their types.
+  @Test func anEntryThatCannotBeExaminedIsNotTakenForAFile() throws {
+    let folder = try OpenFolder(scratch.path)
+    _ = try OpenFolder("inner", in: folder, create: true)
+    #expect(try folder.isFolder("inner", Int(DT_UNKNOWN)))
+    #expect(try !folder.isFolder("removed", Int(DT_UNKNOWN)))
+    let tooLong = String(repeating: "n", count: 300)
+    #expect(failure { _ = try folder.isFolder(tooLong, Int(DT_UNKNOWN)) } != nil)
   }
 
   @Test func anObjectIsNeverOverwritten() throws {

@@ -62,6 +62,22 @@ private struct Pair {
     #expect(!pair.dialerEnded && !pair.listenerEnded)
   }
 
+  /// A node ends if one of its peers answers 409.
+  @Test func aStrangersStatusIsNotTakenForAPeers() throws {
+    let pair = Pair()
+    _ = try pair.take(pair.dialer)
+    // Frames of HTTP/2: empty settings, then headers that end stream 1 and hold only the status.
+    let settings: [UInt8] = [0, 0, 0, 4, 0, 0, 0, 0, 0]
+    let headers: [UInt8] = [0, 0, 5, 1, 5, 0, 0, 0, 1, 8, 3] + Array("409".utf8)
+    guard
+      case .refused(let status, let reason)? = try pair.dialer.receive(ByteBuffer(bytes: settings + headers)).opening
+    else {
+      Issue.record("The answer was no refusal.")
+      return
+    }
+    #expect(status == HandshakeStatus.malformed && reason == "another program answers 409")
+  }
+
   @Test func eachSideLearnsTheOthersHandshake() throws {
     var pair = Pair()
     try pair.settle()

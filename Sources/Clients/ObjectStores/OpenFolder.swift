@@ -66,7 +66,7 @@ final class OpenFolder {
     return names
   }
 
-  private func isFolder(_ name: String, _ type: Int) throws(ObjectStoreError) -> Bool {
+  func isFolder(_ name: String, _ type: Int) throws(ObjectStoreError) -> Bool {
     guard type == Int(DT_UNKNOWN) else { return type == Int(DT_DIR) }
     do { return try status(of: name).st_mode & S_IFMT == S_IFDIR } catch {
       // Another error would hide a whole folder from the listing.
