@@ -146,6 +146,36 @@ import Testing
     try await paused.close()
   }
 
+  /// Answers a probe at once, and a call only when the time for calls is over.
+  private final class Exhausted: ChannelInboundHandler, Sendable {
+    typealias InboundIn = ByteBuffer
+    static let callTimeoutMs = 1_000
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+      let request = String(buffer: unwrapInboundIn(data))
+      let isProbe = request.hasPrefix("GET")
+      guard isProbe || request.hasPrefix("POST") else { return }
+      let answer = ByteBuffer(string: "HTTP/1.1 \(isProbe ? "200 OK" : "503 Busy")\r\nContent-Length: 4\r\n\r\nlate")
+      let channel = context.channel
+      context.eventLoop.scheduleTask(in: .milliseconds(isProbe ? 0 : Int64(Self.callTimeoutMs) + 50)) {
+        channel.writeAndFlush(answer, promise: nil)
+      }
+    }
+  }
+
+  @Test func aWriteGetsTheAnswerOfARegionThatNeedsTheWholeTime() async throws {
+    let exhausted = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+      .childChannelInitializer { $0.pipeline.addHandler(Exhausted()) }.bind(host: "127.0.0.1", port: 0).get()
+    let port = try #require(exhausted.localAddress?.port)
+    let servers = try Servers(
+      ["us-east-1", "eu-west-1"], serving: 1, first: port, callTimeoutMs: Exhausted.callTimeoutMs)
+    let answer = try await servers.describeKey(
+      servers.ports[0], signedFor: "eu-west-1", target: "DynamoDB_20120810.PutItem")
+    #expect(answer.hasPrefix("HTTP/1.1 503 ") && answer.hasSuffix("late"), "\(answer)")
+    try await servers.stop()
+    try await exhausted.close()
+  }
+
   @Test func aRegionThatCannotBeReachedHasDoneNothing() async throws {
     let servers = try Servers(["us-east-1", "eu-west-1"], serving: 1)
     let answer = try await servers.describeKey(servers.ports[0], signedFor: "eu-west-1")

@@ -39,6 +39,9 @@ public final class OtherRegions: Sendable {
 
   /// More at once are refused as overloaded.
   private static let underWayMax = 512
+  /// The other region may need the whole time of a call to say that a write had no effect. So a write waits this much
+  /// longer: enough for the probe of one silent coordinator, and for the way there and back.
+  private static let writeMarginMs = 2_000
   /// Operations that begin so change nothing, and may be sent twice.
   private static let readPrefixes: [String] = [
     "Get", "BatchGet", "TransactGet", "Query", "Scan", "Search", "Describe", "List",
@@ -55,7 +58,7 @@ public final class OtherRegions: Sendable {
 
   /// - Parameters:
   ///   - regions: of the topology, `own` among them.
-  ///   - callTimeoutMs: a request that is passed on is answered within that time, like any other.
+  ///   - callTimeoutMs: a read that is passed on is answered within that time. A write gets a margin.
   ///   - noteUnknown: told once, of the first request that is signed for none of them.
   public init(
     own: String, regions: [Region], member: MemberFiles? = nil, callTimeoutMs: Int = 10_000,
@@ -93,10 +96,11 @@ public final class OtherRegions: Sendable {
     }
     let outgoing = outgoing(request)
     let isRead = Self.isRead(request)
-    let deadline = ContinuousClock.now + .milliseconds(callTimeoutMs)
+    let timeoutMs = isRead ? callTimeoutMs : callTimeoutMs + Self.writeMarginMs
+    let deadline = ContinuousClock.now + .milliseconds(timeoutMs)
     let outcome = loop.makePromise(of: RegionCoordinators.Outcome.self)
     // The client's timeouts do not cover the making of a connection.
-    let timer = loop.scheduleTask(in: .milliseconds(Int64(callTimeoutMs))) {
+    let timer = loop.scheduleTask(in: .milliseconds(Int64(timeoutMs))) {
       outcome.succeed(isRead ? .noEffect : .unknown)
     }
     let reply = NIOLoopBound(reply, eventLoop: loop)
