@@ -7,6 +7,8 @@ import Testing
   private struct Network {
     var detours = Detours<String>()
     var directBytesMax = 1_400
+    /// Large messages are lost only on the way back. Otherwise they are lost only on the way there.
+    var losesAnswers = false
     private var number: UInt64 = 0
 
     init() { detours.doubt("far") }
@@ -23,21 +25,23 @@ import Testing
           })
         number = next
         if !isStalled { detours.heard("far") }
-        for ping in pings where ping.relay != nil || (!isStalled && fits(ping.request)) {
-          detours.answered(Response(id: ping.request.id, term: 0, answer: .refused(.notLeader(leader: nil))))
+        for ping in pings {
+          let response = Response(id: ping.request.id, term: 0, answer: .refused(ping.request.refusalWithoutReplica))
+          if ping.relay != nil || (!isStalled && fits(ping.request, response)) { detours.answered(response) }
         }
       }
     }
 
-    private func fits(_ request: Request) -> Bool {
+    private func fits(_ request: Request, _ response: Response) -> Bool {
       var writer = ByteWriter()
-      request.encode(into: &writer)
+      if losesAnswers { response.encode(into: &writer) } else { request.encode(into: &writer) }
       return writer.bytes.count <= directBytesMax
     }
   }
 
-  @Test func aDetourOpensAndStaysUntilTheLinkCarriesSomethingLarge() {
+  @Test(arguments: [false, true]) func aDetourOpensAndStaysUntilTheLinkCarriesSomethingLarge(losesAnswers: Bool) {
     var network = Network()
+    network.losesAnswers = losesAnswers
     network.run(rounds: 16)
     for _ in 0..<40 {
       network.run(rounds: 1)

@@ -14,6 +14,18 @@ import Testing
 
 /// A cluster of one node, as an event machine.
 @Suite struct SingleNodeTests {
+  @Test func aDirectPingGetsALargeAnswer() throws {
+    let node = TestNode()
+    try node.start()
+    var detours = Detours<Int>()
+    detours.doubt(1)
+    let ping = try #require(detours.nextRound(relays: { _ in [] }, number: { 1 }).first).request
+    guard case .refused(.failed(let text))? = node.ask(ping.operation, shard: ping.shard) else {
+      throw TestFailure("The answer is small.")
+    }
+    #expect(text.utf8.count > 1_500)
+  }
+
   @Test func aBlankNodeBootstrapsAndServes() throws {
     let node = TestNode(TestNode.configuration(shards: 3))
     try node.start()

@@ -196,7 +196,9 @@ public final class Node {
   /// Hands a request to the service or the replica that answers it.
   func submit(_ request: Request, to: ReplyTo, now: Instant) {
     if !request.operation.isOfClients, services.contains(where: { $0.take(request, to: to, now: now) }) { return }
-    guard let replica = replica(GroupID(request.shard)) else { return answer(to, .refused(.notLeader(leader: nil))) }
+    guard let replica = replica(GroupID(request.shard)) else {
+      return answer(to, .refused(request.refusalWithoutReplica))
+    }
     if isPausing, cuts.holds(request, to: to, replica) { return }
     activity.took(request.operation, replica.group)
     if configuration.hasFreshIndexes, freshReads.holds(request, to: to, replica) { return }

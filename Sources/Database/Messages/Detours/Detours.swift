@@ -4,7 +4,8 @@
 /// one that brings an answer becomes its relay. So a dead peer gets no detour. Rounds are counted instead of time: a process
 /// that was paused must not find all its peers silent.
 ///
-/// A link may pass small packets and lose large ones. So a direct ping is large, and only its answer proves the link.
+/// A link may pass small packets and lose large ones. So a direct ping and its answer are large, and only that
+/// answer proves the link.
 public struct Detours<Peer: Equatable> {
   public struct Ping {
     public let request: Request
@@ -38,8 +39,6 @@ public struct Detours<Peer: Equatable> {
   /// So many rounds show that a link is whole again, or that a cut lasts.
   private static var steadyRounds: Int { 8 }
   private static var relaysPerRoundMax: Int { 3 }
-  /// More than a packet of Ethernet holds.
-  private static var directPingBytes: Int { 2_048 }
 
   public init() {}
 
@@ -96,11 +95,7 @@ public struct Detours<Peer: Equatable> {
       var ways: [Peer?] = [nil]
       for relay in relaysToTry(at: place, among: relays(peer)) { ways.append(relay) }
       for relay in ways {
-        var key = RowKey(table: .shardState, hash: 0)
-        if relay == nil { key.bytes += repeatElement(0, count: Self.directPingBytes) }
-        // No node has this shard, so every release refuses it at once.
-        let request = Request(id: number(), shard: ShardID(UInt32.max), operation: .get(key, consistent: false))
-        new.append(Ping(request: request, peer: peer, relay: relay, round: round))
+        new.append(Ping(request: .ping(id: number(), isLarge: relay == nil), peer: peer, relay: relay, round: round))
       }
     }
     pings += new
