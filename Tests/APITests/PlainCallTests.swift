@@ -36,7 +36,7 @@ import Testing
     let target = CannedTarget(.sample()) { call in
       if case .refreshCatalog = call { return .refreshed }
       if let failure { return .failed(failure) }
-      if case .get(_, let consistent) = call { return .item(consistent ? nil : found) }
+      if case .get(_, let consistent, _) = call { return .item(consistent ? nil : found) }
       return .written(WriteAnswer(oldBytes: 0, newBytes: 1))
     }
     return (try exchange(requests, with: target, isPlain: isPlain), target.calls.map { "\($0)" })

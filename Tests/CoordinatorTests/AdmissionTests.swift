@@ -41,7 +41,8 @@ struct AdmissionTests {
   }
 
   private mutating func collect() {
-    underWay += bench.takeRequests().filter { $0.isWrite || $0.isRead(of: key(of: Self.flooded)) }
+    let read = key(of: Self.flooded)
+    underWay += bench.takeRequests().filter { $0.isWrite || $0.isFeature || $0.isRead(of: read) }
     ended += bench.outcomes()
   }
 
@@ -93,6 +94,47 @@ struct AdmissionTests {
     for _ in 0..<70 { bench.advance(.milliseconds(20)) }
     collect()
     #expect(refusedCount == 0)
+  }
+
+  @Test mutating func aCrowdedProcessRefusesOnlyTheTableWithTheLongQueue() {
+    put(bytes: 100, in: Self.flooded, count: 2_000)
+    bench.coordinator.pressure.isCrowded = true
+    let refused = put(bytes: 100, in: Self.flooded)
+    put(bytes: 100, in: Self.other)
+    #expect(ended.count == 1 && ended[0].hasPrefix("\(refused) ") && refusedCount == 1)
+  }
+
+  @Test mutating func unreadAnswersStopOnlyLargeCalls() throws {
+    let get = Call.get(key(of: Self.flooded), consistent: true)
+    submit(get)
+    serve(1, with: .item(Self.item(bytes: 390_000)))
+    bench.coordinator.pressure.hasUnreadAnswers = true
+    submit(get)
+    put(bytes: 100, in: Self.flooded)
+    #expect(refusedCount == 1 && underWay.map(\.isWrite) == [true])
+  }
+
+  private mutating func transact(count: Int) {
+    let put = ItemWrite(key: key(of: Self.flooded), action: .put(Self.item(bytes: 390_000)))
+    submit(.transactWrite([TransactionAction(put)], token: nil), count: count)
+  }
+
+  @Test mutating func transactionsWaitAndTheirSurplusIsRefused() {
+    transact(count: 200)
+    // Each counts as a whole and with its step.
+    #expect(underWay.count == 3)
+    serve(60, with: TransactionAnswer.findings([.passed(WriteAnswer(oldBytes: 0, newBytes: 390_000))]).encoded)
+    #expect(ended.count == 200 && underWay.isEmpty)
+    #expect(ended.count { $0.contains("committed") } == 200 - refusedCount && refusedCount > 100)
+  }
+
+  @Test mutating func aTransactionThatHasWaitedEndsByItsDeadline() {
+    transact(count: 4)
+    bench.advance(.milliseconds(400))
+    submit(.transactGet([key(of: Self.other)]))
+    for _ in 0..<480 { bench.advance(.milliseconds(20)) }
+    collect()
+    #expect(ended.count == 4)
   }
 
   @Test(arguments: [(100, 94), (390_000, 6)]) mutating func getsCountAsTheirLastAnswers(bytes: Int, sent: Int) {

@@ -11,6 +11,7 @@ struct Sent {
 
   var isWrite: Bool { if case .write = request.operation { true } else { false } }
   var isRange: Bool { if case .range = request.operation { true } else { false } }
+  var isFeature: Bool { if case .feature = request.operation { true } else { false } }
   var isSizes: Bool { if case .sizes = request.operation { true } else { false } }
   var isCatalogRead: Bool { if case .catalogRead = request.operation { true } else { false } }
 
@@ -99,12 +100,15 @@ struct Bench {
     coordinator.tick(now: now, wallTimeMs: 1_000_000 + now.nanoseconds / 1_000_000)
   }
 
+  /// The requests that the coordinator has told its nodes to drop.
+  private(set) var abandoned: [UInt64] = []
   private var pending: [(token: UInt64, outcome: CallOutcome)] = []
 
   mutating func takeRequests() -> [Sent] {
     let effects = coordinator.takeEffects()
     pending += effects.outcomes
     return effects.frames.flatMap { frame -> [Sent] in
+      if case .abandoned(let requests)? = try? OperationFrame(frame.bytes) { abandoned += requests }
       guard case .requests(let requests)? = try? OperationFrame(frame.bytes) else { return [] }
       return requests.map { Sent(node: frame.node, request: $0) }
     }

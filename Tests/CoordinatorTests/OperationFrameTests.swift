@@ -1,10 +1,15 @@
 import Bytes
+import Items
 import Messages
 import Testing
 
 @Suite struct OperationFrameTests {
   @Test func framesSurviveTheirEncodingAndEveryTruncationIsRefused() throws {
+    var projected = Request(
+      id: 9, shard: ShardID(2), operation: .get(RowKey(table: TableID(1), hash: 7), consistent: false))
+    projected.wanted = WantedAttributes([[1], [2, 3]])
     let requests = [
+      projected,
       Request(id: 1, shard: ShardID(2), operation: .get(RowKey(table: TableID(1), hash: 7), consistent: true)),
       Request(id: 300, shard: .metadata, operation: .catalogRead(version: 9)),
       Request(id: 2, shard: ShardID(1), operation: .dropTable(TableID(3))),
@@ -39,6 +44,7 @@ import Testing
   @Test func answersSurviveTheirEncodingAndEveryTruncationIsRefused() throws {
     let responses = [
       Response(id: 1, term: 1, answer: .checksumAt(7)),
+      Response(id: 5, term: 1, answer: .itemPart(EncodedItem(AttributeMap()), wholeBytes: 400_000)),
       Response(id: 2, term: 1, answer: .refused(.notLeader(leader: NodeID(3)))),
       Response(id: 3, term: 1, answer: .member(hasTerm: true, seenIncarnation: 1 << 40)),
       Response(id: 4, term: 1, answer: .replacement(5 << 32 | 3)),

@@ -36,6 +36,17 @@ import Testing
     #expect(intake.isEmpty)
   }
 
+  @Test func waitingRequestsAreBoundedByTheirBytes() {
+    let machine = SlowMachine()
+    var intake = Intake()
+    let put = ItemWrite.put(TableID(5), "item", [UInt8](repeating: 7, count: 400_000))
+    let request = Request(id: 1, shard: ShardID(1), operation: .write(put))
+    for _ in 0..<1_000 where intake.hasRoom(for: request) { intake.take(request, from: 1, machine.look) { _, _ in } }
+    #expect(intake.count == Intake.bytesMax / request.operation.bytesCarried)
+    intake.nextTurn(machine.look) { _, _ in }
+    #expect(intake.hasRoom(for: request))
+  }
+
   @Test func theClockIsReadAfterEachConditionalPut() throws {
     let machine = SlowMachine()
     var context = try ExpressionContext(names: nil, values: nil)

@@ -48,7 +48,7 @@ import Transport
     try await fixture.until("several refusals") { $0.dialed.failures.count >= 3 }
     try await fixture.run { world in
       let told = world.warnings.all.filter { $0.hasPrefix("cannot connect to a peer") }
-      #expect(told.count == 1 && told[0].contains("protocol version 2 to 17 is not 18"))
+      #expect(told.count == 1 && told[0].contains("protocol version 2 to 17 is not 18 to 19"))
       let refused = try #require(world.warnings.all.first { $0.hasPrefix("transport refused a peer") })
       for warning in [told[0], refused] {
         #expect(warning.contains("stop the whole cluster") && warning.contains("node by node to 0.4.0"))

@@ -14,7 +14,7 @@ extension Coordinator {
       refused(refusal, call, by: Leader(node: node, term: response.term, isCertain: true), now: now)
       return
     }
-    note(answer, to: call, now: now)
+    noteAnswer(to: call, bytes: answer.itemBytes, now: now)
     if !call.isEventual { learn(Leader(node: node, term: response.term, isCertain: true), of: call.shard) }
     switch call.stage {
     case .single: single(answer, by: NodeInTerm(node: node, term: response.term), call, now: now)
@@ -44,6 +44,7 @@ extension Coordinator {
       finish(call.token, .written(written))
     case .conditionFailed(let old, let oldBytes): finish(call.token, .conditionFailed(old: old, oldBytes: oldBytes))
     case .item(let item): finish(call.token, .item(item))
+    case .itemPart(let part, let wholeBytes): finish(call.token, .itemPart(part, wholeBytes: Int(wholeBytes)))
     case .page(let page): finish(call.token, .page(page))
     case .stream(let page): finish(call.token, .stream(page))
     case .sizes(let sizes) where sizes.isEmpty && !call.asksOthers:

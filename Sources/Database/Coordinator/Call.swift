@@ -7,7 +7,8 @@ public import Messages
 /// Large cases are indirect, so that calls are cheap to copy.
 public enum Call: Sendable {
   indirect case write(ItemWrite)
-  case get(RowKey, consistent: Bool)
+  /// With `wanted`, the outcome may be ``CallOutcome/itemPart(_:wholeBytes:)``.
+  case get(RowKey, consistent: Bool, wanted: WantedAttributes? = nil)
   /// Within one partition, so within one shard.
   indirect case query(RangeRead)
   /// Any range of one table: walks the shards in the order of the hash space until the page is full.
@@ -40,6 +41,8 @@ public enum CallOutcome: Sendable {
   /// `old` is present where it was asked for and the item existed.
   case conditionFailed(old: EncodedItem?, oldBytes: UInt32)
   case item(EncodedItem?)
+  /// The wanted attributes of an item, and the size of all of it by DynamoDB's rules.
+  indirect case itemPart(EncodedItem, wholeBytes: Int)
   indirect case page(RangePage)
   indirect case stream(StreamPage)
   /// Empty if the shard has not counted yet.
@@ -51,6 +54,29 @@ public enum CallOutcome: Sendable {
   /// Nil if nothing can be restored (``AskArchive``).
   indirect case archive(ArchivePeriod?)
   case failed(CallFailure)
+}
+
+/// What a get has found.
+public struct FetchedItem {
+  /// Perhaps only the wanted attributes; nil if there is no such item.
+  public let item: EncodedItem?
+  private let wholeBytes: Int?
+
+  /// Nil for the outcome of another call, and for a failure.
+  public init?(_ outcome: CallOutcome) {
+    switch outcome {
+    case .item(let whole):
+      item = whole
+      wholeBytes = nil
+    case .itemPart(let part, let bytes):
+      item = part
+      wholeBytes = bytes
+    default: return nil
+    }
+  }
+
+  /// Of the whole item, by DynamoDB's rules. It may take a walk over the item.
+  public var sizeBytes: Int { wholeBytes ?? item?.sizeBytes ?? 0 }
 }
 
 public enum CallFailure: Equatable, Sendable {

@@ -14,6 +14,12 @@ extension Coordinator {
     link(to: node).map { links[$0].isUp } == true && !detours.isSilent(node)
   }
 
+  /// The link to the node, if requests take it and the node speaks this release's protocol.
+  func directLinkOfThisRelease(to node: NodeID) -> Int? {
+    guard let position = link(to: node), detours.relay(for: node) == nil else { return nil }
+    return links[position].isUp && !links[position].isOfEarlierRelease ? position : nil
+  }
+
   func reaches(_ node: NodeID) -> Bool { reachesDirectly(node) || detours.relay(for: node) != nil }
 
   func pingDoubtedNodes(now: Instant) {

@@ -8,7 +8,8 @@ import Messages
 struct RunningProcedures {
   fileprivate struct Run {
     var procedure: any Procedure
-    let deadline: Instant
+    /// The call that it serves.
+    let call: PendingCall
     /// The token of the round's first request. The others follow it.
     var firstStep: UInt64 = 0
     /// One for each request of the round. A request counts as failed until it ends.
@@ -27,6 +28,8 @@ struct RunningProcedures {
   /// By the caller's token.
   fileprivate var runs: [UInt64: Run] = [:]
   fileprivate var deadlines: Deque<(at: Instant, token: UInt64)> = []
+  /// When runs stop counting in their windows.
+  fileprivate var charges: Deque<(endsAt: Instant, token: UInt64)> = []
   /// Runs that wait for the first shard map.
   fileprivate var unstarted: [UInt64] = []
   /// Runs whose round is complete.
@@ -58,10 +61,28 @@ struct RunningProcedures {
 }
 
 extension Coordinator {
-  func start(_ procedure: any Procedure, token: UInt64, now: Instant) {
-    let deadline: Instant = now + configuration.callTimeout
-    procedures.runs[token] = RunningProcedures.Run(procedure: procedure, deadline: deadline)
-    procedures.deadlines.append((deadline, token))
+  /// A transaction waits before its first round, because its later ones hold locks that others wait for.
+  ///
+  /// - Parameter turn: the window that lets the call through after it has queued.
+  func admit(_ procedure: any Procedure, of call: PendingCall, turn: Int?, now: Instant) {
+    if turn == nil { procedures.deadlines.append((call.deadline, call.token)) }
+    if let key = procedure.load?.key, let shard = catalog.shardMap?.shard(for: key.hash).id,
+      let leader = leaders[shard], leader.isCertain
+    {
+      call.shard = shard
+      let charge = charge(for: call, to: leader.node)
+      guard admits(call, charge, turn: turn, now: now) else { return }
+      begin(charge, for: call)
+      // A transaction that waits for another shard's election must not keep this link's calls waiting.
+      procedures.charges.append((now + configuration.attemptTimeout, call.token))
+    }
+    start(procedure, of: call, now: now)
+  }
+
+  private func start(_ procedure: any Procedure, of call: PendingCall, now: Instant) {
+    let token = call.token
+    calls[token] = nil
+    procedures.runs[token] = RunningProcedures.Run(procedure: procedure, call: call)
     guard catalog.shardMap != nil else { return procedures.unstarted.append(token) }
     procedures.ready.append(token)
     advanceProcedures(now: now)
@@ -69,11 +90,16 @@ extension Coordinator {
 
   func tickProcedures(now: Instant) {
     startWaiting(now: now)
+    while let (endsAt, token) = procedures.charges.first, endsAt <= now {
+      if let run = procedures.runs[token] { endCharge(of: run.call) }
+      procedures.charges.removeFirst()
+    }
     var overdue: [UInt64] = []
     while let (deadline, token) = procedures.deadlines.first {
-      if let run = procedures.runs[token], run.deadline == deadline {
+      let run = procedures.runs[token]
+      if (run?.call ?? calls[token])?.deadline == deadline {
         guard deadline <= now else { break }
-        overdue += run.results.indices.map { run.firstStep + UInt64($0) }
+        if let run { overdue += run.results.indices.map { run.firstStep + UInt64($0) } }
       }
       procedures.deadlines.removeFirst()
     }
@@ -86,8 +112,8 @@ extension Coordinator {
       guard let run = procedures.runs[token] else { continue }
       if catalog.shardMap != nil {
         procedures.ready.append(token)
-      } else if run.deadline <= now {
-        end(token, .failed(.noLeader(of: .metadata)))
+      } else if run.call.deadline <= now {
+        end(run, .failed(.noLeader(of: .metadata)), now: now)
       } else {
         procedures.unstarted.append(token)
       }
@@ -103,9 +129,9 @@ extension Coordinator {
       case .ask(let steps):
         run.beginRound(of: steps.count, from: procedures.nextStep)
         procedures.runs[token] = run
-        ask(steps, for: token, until: run.deadline, now: now)
+        ask(steps, for: token, until: run.call.deadline, now: now)
       case .finish(let outcome, let afterwards):
-        end(token, outcome)
+        end(run, outcome, now: now)
         for step in afterwards { submit(.step(step), token: takeStepToken(), now: now) }
       }
     }
@@ -127,8 +153,10 @@ extension Coordinator {
     return procedures.nextStep
   }
 
-  private func end(_ token: UInt64, _ outcome: CallOutcome) {
-    procedures.runs[token] = nil
-    outcomes.append((token, outcome))
+  private func end(_ run: RunningProcedures.Run, _ outcome: CallOutcome, now: Instant) {
+    if case .transaction(let ended) = outcome { noteAnswer(to: run.call, bytes: ended.itemBytes, now: now) }
+    endCharge(of: run.call)
+    procedures.runs[run.call.token] = nil
+    outcomes.append((run.call.token, outcome))
   }
 }

@@ -45,6 +45,8 @@ public final class Coordinator {
   var links: [NodeLink]
   var windows: [Window] = []
   var answerSizes = AnswerSizes()
+  /// The owner keeps it current.
+  public var pressure = Pressure()
   var outcomes: [(token: UInt64, outcome: CallOutcome)] = []
   /// The node that got the last eventual get of this turn.
   var readerOfTurn: NodeID?
@@ -109,6 +111,8 @@ public final class Coordinator {
   struct NodeLink {
     let node: NodeID
     var isUp = false
+    /// The node speaks the protocol of the release before.
+    var isOfEarlierRelease = false
     /// It went down since the whole catalog was last read.
     var wasDown: Bool = false
     /// When its newest frame came.
@@ -122,6 +126,8 @@ public final class Coordinator {
     var outbound: [Request] = []
     /// The outbound requests whose timings are wanted.
     var timed: [UInt64] = []
+    /// Requests that were given up in this turn.
+    var abandoned: [UInt64] = []
   }
 
   /// - Parameter recentChanges: shared with the other coordinators of the process.
@@ -147,7 +153,6 @@ public final class Coordinator {
     guard calls.count + procedures.unstartedCount < configuration.callsMax else {
       return finish(token, .failed(.overloaded))
     }
-    if case .procedure(let procedure) = call { return start(procedure, token: token, now: now) }
     let stage: PendingCall.Stage
     if case .scan(let range) = call { stage = .scan(rest: range, collected: RangePage()) } else { stage = .single }
     precondition(calls[token] == nil, "A token names one call at a time.")
@@ -159,9 +164,10 @@ public final class Coordinator {
     send(token, now: now)
   }
 
-  public func linkUp(_ node: NodeID, now: Instant) {
+  public func linkUp(_ node: NodeID, isOfEarlierRelease: Bool = false, now: Instant) {
     guard let position = links.firstIndex(where: { $0.node == node }) else { return }
     links[position].isUp = true
+    links[position].isOfEarlierRelease = isOfEarlierRelease
     links[position].heardAt = now
     links[position].avoidedUntil = .zero
     detours.linkUp(node)
@@ -179,6 +185,7 @@ public final class Coordinator {
     links[position].teller.disconnected()
     links[position].outbound = []
     links[position].timed = []
+    links[position].abandoned = []
     detours.linkDown(node)
     for (shard, leader) in leaders where !reaches(leader.node) { leaders[shard] = nil }
     let lost = calls.values.filter { $0.firstHop == node && $0.request != nil }.map(\.token).ordered()
@@ -194,7 +201,7 @@ public final class Coordinator {
     case .responses(let responses): received(responses, from: node, now: now)
     case .timings(let timings): for timing: RequestTiming in timings { traced.note(timing) }
     case .merging(let requests): for request in requests { traced.noteMerge(during: request) }
-    case .requests, .timed, nil: break
+    case .requests, .timed, .abandoned, nil: break
     }
   }
 
@@ -226,8 +233,8 @@ public final class Coordinator {
     }
     if hasNewSplits { followSplits(now: now) }
     sendToFound(now: now)
-    sendQueued(now: now)
     advanceProcedures(now: now)
+    sendQueued(now: now)
   }
 
   private func noteLateAnswer(from node: NodeID, now: Instant) {
@@ -341,6 +348,10 @@ public final class Coordinator {
   public func takeEffects() -> CoordinatorEffects {
     var effects = CoordinatorEffects()
     readerOfTurn = nil
+    for position in links.indices where !links[position].abandoned.isEmpty {
+      let frames = OperationFrame.encode(abandoned: exchange(&links[position].abandoned, with: []))
+      for frame in frames { effects.frames.append((links[position].node, frame)) }
+    }
     for position in links.indices where !links[position].outbound.isEmpty {
       var frames: [[UInt8]] = OperationFrame.encode(links[position].outbound)
       if !links[position].timed.isEmpty {

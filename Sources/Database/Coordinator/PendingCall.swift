@@ -65,7 +65,7 @@ final class PendingCall {
   /// True for a read that any replica may answer which is not too far behind.
   var isEventual: Bool {
     switch call {
-    case .get(_, let consistent): !consistent
+    case .get(_, let consistent, _): !consistent
     case .query(let range), .scan(let range): !range.consistent && !range.prefersLeader
     case .sizes: true
     case .write, .stream, .createTable, .alterTable, .deleteTable, .putRecords, .changeBackups, .refreshCatalog,
@@ -79,6 +79,14 @@ final class PendingCall {
     switch call {
     case .query, .scan: true
     default: false
+    }
+  }
+
+  var wanted: WantedAttributes? {
+    switch call {
+    case .get(_, _, let wanted): wanted
+    case .query(let range), .scan(let range): range.wanted
+    default: nil
     }
   }
 
@@ -104,7 +112,7 @@ final class PendingCall {
     }
     switch call {
     case .write(let write): return .write(write)
-    case .get(let key, let consistent): return .get(key, consistent: consistent)
+    case .get(let key, let consistent, _): return .get(key, consistent: consistent)
     case .query(let range), .scan(let range): return .range(range)
     case .stream(let read, _): return .stream(read)
     case .sizes(let tables, _): return .sizes(tables)

@@ -8,6 +8,20 @@ public import Messages
 public protocol Procedure: Sendable {
   /// - Parameter results: of the last round, in the order of its requests; empty at the start.
   mutating func next(after results: [StepResult], _ context: inout ProcedureContext) -> ProcedureRound
+
+  /// Nil unless it reads or writes items for a client. Then it is admitted as other such calls are.
+  var load: ProcedureLoad? { get }
+}
+
+extension Procedure {
+  public var load: ProcedureLoad? { nil }
+}
+
+/// What a transaction waits for admission with.
+public struct ProcedureLoad: Sendable {
+  /// Its first item. It waits in the queue of that item's table, for that item's leader.
+  let key: RowKey
+  let bytesCarried: Int
 }
 
 /// One request of a ``Procedure``.

@@ -8,6 +8,7 @@ extension Coordinator {
   /// - Parameter turn: the window that lets the call through after it has queued.
   func send(_ token: UInt64, now: Instant, turn: Int? = nil) {
     guard let call = calls[token] else { return }
+    if case .procedure(let procedure) = call.call { return admit(procedure, of: call, turn: turn, now: now) }
     endCharge(of: call)
     guard let shard = shard(for: call) else {
       wait(token, now: now)
@@ -39,7 +40,7 @@ extension Coordinator {
     let charge = charge(for: call, to: node)
     // Others wait for the call that looks for their leader.
     let isScout = !lags && leaders[shard]?.isCertain != true
-    if !isScout, queues(call, charge, turn: turn, now: now) { return }
+    guard isScout || admits(call, charge, turn: turn, now: now) else { return }
     begin(charge, for: call)
     if call.changesState { stamp(call, now: now) }
     let operation: Operation
@@ -48,7 +49,8 @@ extension Coordinator {
     } else {
       operation = call.operation(knowing: catalog.version)
     }
-    let request = enqueue(operation, shard: shard, stamp: call.changesState ? call.stamp : nil, to: node)
+    let stamp = call.changesState ? call.stamp : nil
+    let request = enqueue(operation, shard: shard, stamp: stamp, wanted: call.wanted, to: node)
     requests[request] = token
     if traced.callCount > 0 { noteAttempt(request, of: call, to: node, now: now) }
     call.request = request
@@ -98,9 +100,13 @@ extension Coordinator {
     if call.callerNumber == nil { call.stamp?.answeredBelow = numbers.answeredBelow }
   }
 
-  func enqueue(_ operation: Operation, shard: ShardID, stamp: OperationStamp? = nil, to node: NodeID) -> UInt64 {
+  func enqueue(
+    _ operation: Operation, shard: ShardID, stamp: OperationStamp? = nil, wanted: WantedAttributes? = nil,
+    to node: NodeID
+  ) -> UInt64 {
     let known = leaders[shard].flatMap { $0.node == node ? $0.term : nil }
-    let request = Request(id: takeRequestNumber(), shard: shard, term: known ?? 0, stamp: stamp, operation: operation)
+    var request = Request(id: takeRequestNumber(), shard: shard, term: known ?? 0, stamp: stamp, operation: operation)
+    if wanted != nil, directLinkOfThisRelease(to: node) != nil { request.wanted = wanted }
     transmit(request, to: node, through: detours.relay(for: node))
     return request.id
   }
@@ -115,7 +121,7 @@ extension Coordinator {
     if case .scan(let rest, _) = call.stage { return catalog.shardMap?.shard(for: rest.lower.hash).id }
     switch (call.call, call.stage) {
     case (.write(let write), .single): return catalog.shardMap?.shard(for: write.key.hash).id
-    case (.get(let key, _), .single): return catalog.shardMap?.shard(for: key.hash).id
+    case (.get(let key, _, _), .single): return catalog.shardMap?.shard(for: key.hash).id
     case (.query(let range), .single): return catalog.shardMap?.shard(for: range.lower.hash).id
     case (.stream(_, let shard), .single), (.sizes(_, let shard), .single): return catalog.shardMap == nil ? nil : shard
     case (.step(let step), .single): return step.shard
@@ -233,16 +239,25 @@ extension Coordinator {
     guard let call = calls[token] else { return }
     Probes.hit(.answerIsLost)
     if let request = call.request {
-      requests[request] = nil
+      abandon(request, of: call)
       traced.ended(request, with: nil, now: now)
     }
     call.isInDoubt = call.isInDoubt || call.changesState
     wait(token, now: now)
   }
 
+  /// Its answer will be ignored. The node is told, so that it drops a read which it has not served yet.
+  private func abandon(_ request: UInt64, of call: PendingCall) {
+    let isUnanswered = requests.removeValue(forKey: request) != nil
+    guard isUnanswered, !call.changesState, let node = call.sentTo, call.firstHop == node,
+      let position = directLinkOfThisRelease(to: node)
+    else { return }
+    links[position].abandoned.append(request)
+  }
+
   func expire(_ token: UInt64) {
     guard let call = calls[token] else { return }
-    if let request = call.request { requests[request] = nil }
+    if let request = call.request { abandon(request, of: call) }
     switch call.stage {
     // What was asked for is done, only not seen everywhere yet.
     case .awaitActive(let table), .awaitFollowed(let table), .awaitGone(let table):

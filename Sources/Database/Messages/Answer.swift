@@ -71,13 +71,15 @@ public enum Answer: Equatable, Sendable {
   /// `old` is present where it was asked for and the item existed. `oldBytes` as in ``WriteAnswer``.
   case conditionFailed(old: EncodedItem?, oldBytes: UInt32)
   case item(EncodedItem?)
+  /// The ``WantedAttributes`` of an item, and the size of all of it by DynamoDB's rules.
+  indirect case itemPart(EncodedItem, wholeBytes: UInt32)
   indirect case page(RangePage)
   /// The encoded outcome of a catalog command.
   case catalogOutcome([UInt8])
   /// The encoded catalog; nil if the asker's version is current.
   case catalog([UInt8]?)
   case done
-  /// Ask again later.
+  /// Ask again later. Also the answer to a request that was abandoned before its turn came.
   case notYet
   /// The log index at which replicas compute their checksum.
   case checksumAt(UInt64)

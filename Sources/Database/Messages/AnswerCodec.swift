@@ -93,7 +93,7 @@ extension Answer {
     static let catalogOutcome: UInt8 = 5, catalog: UInt8 = 6, done: UInt8 = 7, checksumAt: UInt8 = 8
     static let refused: UInt8 = 9, member: UInt8 = 10, replacement: UInt8 = 11
     static let notYet: UInt8 = 12, indexed: UInt8 = 13, stream: UInt8 = 16, sizes: UInt8 = 20, mark: UInt8 = 30
-    static let time: UInt8 = 50, feature: UInt8 = 64
+    static let time: UInt8 = 50, itemPart: UInt8 = 51, feature: UInt8 = 64
   }
 
   public func encode(into writer: inout ByteWriter) {
@@ -108,6 +108,10 @@ extension Answer {
     case .item(let item):
       writer.u8(Tag.item)
       writer.optional(item) { $0.item($1) }
+    case .itemPart(let part, let wholeBytes):
+      writer.u8(Tag.itemPart)
+      writer.item(part)
+      writer.u32(wholeBytes)
     case .page(let page):
       writer.u8(Tag.page)
       page.encode(into: &writer)
@@ -161,6 +165,7 @@ extension Answer {
       self = .conditionFailed(old: old, oldBytes: try reader.u32())
     case Tag.item:
       self = .item(try reader.optional { (input) throws(MalformedBytes) in try input.item() })
+    case Tag.itemPart: self = .itemPart(try reader.item(), wholeBytes: try reader.u32())
     case Tag.page: self = .page(try RangePage(from: &reader))
     case Tag.catalogOutcome: self = .catalogOutcome(try reader.blob())
     case Tag.catalog:

@@ -3,7 +3,7 @@ public import Bytes
 /// One message on an operations connection: everything that one loop turn has for one process.
 ///
 /// ```
-/// kind (u8: 1 requests, 2 responses, 3 timed, 4 timings, 5 merging) | count (varint) | that many elements
+/// kind (u8: 1 requests, 2 responses, 3 timed, 4 timings, 5 merging, 6 abandoned) | count (varint) | that many elements
 /// ```
 public enum OperationFrame: Sendable {
   case requests([Request])
@@ -14,12 +14,15 @@ public enum OperationFrame: Sendable {
   case timings([RequestTiming])
   /// The node is merging sorted files while it answers these timed requests.
   case merging([UInt64])
+  /// The sender no longer waits for these requests. Only for peers of protocol 19.
+  case abandoned([UInt64])
 
   private static let requestsKind: UInt8 = 1
   private static let responsesKind: UInt8 = 2
   private static let timedKind: UInt8 = 3
   private static let timingsKind: UInt8 = 4
   private static let mergingKind: UInt8 = 5
+  private static let abandonedKind: UInt8 = 6
 
   /// As many frames as it takes, usually one (``BoundedFrames``).
   public static func encode(_ requests: [Request]) -> [[UInt8]] {
@@ -43,6 +46,10 @@ public enum OperationFrame: Sendable {
     BoundedFrames.encode(header: [mergingKind], requests) { $0.varint($1) }
   }
 
+  public static func encode(abandoned requests: [UInt64]) -> [[UInt8]] {
+    BoundedFrames.encode(header: [abandonedKind], requests) { $0.varint($1) }
+  }
+
   public init(_ bytes: [UInt8]) throws(MalformedBytes) {
     var reader = ByteReader(bytes)
     switch try reader.u8() {
@@ -54,6 +61,8 @@ public enum OperationFrame: Sendable {
     case Self.timingsKind:
       self = .timings(try reader.array { (input) throws(MalformedBytes) in try RequestTiming(from: &input) })
     case Self.mergingKind: self = .merging(try reader.array { (input) throws(MalformedBytes) in try input.varint() })
+    case Self.abandonedKind:
+      self = .abandoned(try reader.array { (input) throws(MalformedBytes) in try input.varint() })
     default: throw MalformedBytes("an unknown kind of operation frame")
     }
     try reader.finish()

@@ -55,6 +55,8 @@ public struct RangeRead: Sendable {
   /// Of no concern to replicas, and not sent: the read need not be consistent, but the leader is asked where it is known.
   /// A global index is behind its table as it is; a follower's delay would come on top.
   public var prefersLeader = false
+  /// Not sent as a part of the range, but as ``Request/wanted``.
+  public var wanted: WantedAttributes?
   /// Items examined at most (before the filter), nil for no such limit.
   public var limit: UInt32?
   /// Item sizes (by DynamoDB's rules) after whose sum the page ends.
@@ -153,6 +155,8 @@ public struct Request: Sendable {
   /// Present on changes that a coordinator may send again.
   public var stamp: OperationStamp?
   public var operation: Operation
+  /// Of a get or a page; nil for whole items. Only for peers of protocol 19.
+  public var wanted: WantedAttributes?
 
   public init(id: UInt64, shard: ShardID, term: UInt64 = 0, stamp: OperationStamp? = nil, operation: Operation) {
     self.id = id

@@ -102,16 +102,23 @@ extension Request {
     static let rangeSummed: UInt8 = 43, differs: UInt8 = 44, tellTime: UInt8 = 50
   }
 
-  private enum Stamp { static let none: UInt8 = 0, first: UInt8 = 1, retry: UInt8 = 2 }
+  /// What comes before the operation. Changes have a stamp, and reads may want only some attributes.
+  private enum Prefix { static let none: UInt8 = 0, stamp: UInt8 = 1, stampOfRetry: UInt8 = 2, wanted: UInt8 = 3 }
+
+  private var prefix: UInt8 {
+    guard let stamp else { return wanted == nil ? Prefix.none : Prefix.wanted }
+    return stamp.isRetry ? Prefix.stampOfRetry : Prefix.stamp
+  }
 
   public func encode(into writer: inout ByteWriter) {
     writer.fields { (fields: inout ShortFields) in
       fields.varint(id)
       fields.fixed(shard.rawValue)
       fields.varint(term)
-      fields.u8(stamp.map { $0.isRetry ? Stamp.retry : Stamp.first } ?? Stamp.none)
+      fields.u8(prefix)
       stamp?.encode(into: &fields)
     }
+    if stamp == nil { wanted?.encode(into: &writer) }
     switch operation {
     case .write(let write):
       writer.u8(Tag.write)
@@ -205,9 +212,10 @@ extension Request {
     shard = try reader.shard()
     term = try reader.varint()
     switch try reader.u8() {
-    case Stamp.none: stamp = nil
-    case Stamp.first: stamp = try OperationStamp(from: &reader)
-    case Stamp.retry: stamp = try OperationStamp(from: &reader, isRetry: true)
+    case Prefix.none: break
+    case Prefix.stamp: stamp = try OperationStamp(from: &reader)
+    case Prefix.stampOfRetry: stamp = try OperationStamp(from: &reader, isRetry: true)
+    case Prefix.wanted: wanted = try WantedAttributes(from: &reader)
     default: throw MalformedBytes("an unknown kind of operation stamp")
     }
     switch try reader.u8() {

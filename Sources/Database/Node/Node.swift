@@ -152,10 +152,12 @@ public final class Node {
   /// Requests of one connection. The answers carry the same numbers.
   public func received(_ requests: [Request], connection: UInt64, now: Instant) {
     for request in requests {
-      guard intake.count < configuration.operationsMax else {
-        answer(.connection(connection, request: request.id), .refused(.overloaded))
+      let to = ReplyTo.connection(connection, request: request.id)
+      guard intake.count < configuration.operationsMax, intake.hasRoom(for: request) else {
+        answer(to, .refused(.overloaded))
         continue
       }
+      if let wanted = request.wanted { reads.wanted[to] = wanted }
       intake.take(request, from: connection, clock) { submit($0, to: $1, now: now) }
     }
   }
@@ -183,9 +185,20 @@ public final class Node {
 
   /// Nobody waits for answers on that connection any more: the process at its other end has gone or has given it up.
   public func connectionEnded(_ connection: UInt64) {
-    intake.forgetReads(of: connection)
-    reads.forget(connection, replicas)
+    _ = dropReads { $0.isOn(connection) }
+    reads.forget(connection)
     stopwatch.forget(connection)
+  }
+
+  /// The sender no longer waits for these requests. A read that has not been served gets ``Answer/notYet``, which tells the
+  /// sender that this node is slow and not silent.
+  public func abandon(_ requests: [UInt64], connection: UInt64) {
+    let unwanted = Set(requests.map { ReplyTo.connection(connection, request: $0) })
+    for to in dropReads(where: unwanted.contains) { answer(to, .notYet) }
+  }
+
+  private func dropReads(where isUnwanted: (ReplyTo) -> Bool) -> [ReplyTo] {
+    intake.dropReads(where: isUnwanted) + replicas.flatMap { $0.dropReads(where: isUnwanted) }
   }
 
   /// Requests that came in while a turn had no time left for them.
@@ -324,8 +337,8 @@ public final class Node {
       case .local(let id): pass(Response(id: id, term: reply.term, answer: reply.answer), by: own, now: now)
       case .connection(let connection, let request):
         if case .stream(let page) = reply.answer { activity.handedOut(page, wallTimeMs: clocks.wallTimeMs(at: now)) }
-        effects.add(
-          Response(id: request, term: reply.term, answer: reply.answer), connection: connection, of: due.count)
+        let response = Response(id: request, term: reply.term, answer: reads.trim(reply.answer, to: reply.to))
+        effects.add(response, connection: connection, of: due.count)
       }
     }
   }

@@ -121,16 +121,22 @@ extension Replica {
     }
   }
 
-  /// Nobody waits for these answers any more: the connection has ended.
-  public func forgetReads(of connection: UInt64) {
-    func isLost(_ to: ReplyTo) -> Bool { to.isOf([connection]) }
-    blockedReads.removeAll { isLost($0.to) }
-    blockedPages.removeAll { isLost($0.to) }
-    pages.removeAll { isLost($0.to) }
-    longPages.removeAll { isLost($0.to) }
-    let waiting = confirmed.count
-    confirmed.removeAll { isLost($0.to) }
-    readsUnderWay -= waiting - confirmed.count
+  /// Drops the reads that nobody waits for any more, and returns where their answers would have gone.
+  public func dropReads(where isUnwanted: (ReplyTo) -> Bool) -> [ReplyTo] {
+    var dropped: [ReplyTo] = []
+    func drops(_ to: ReplyTo) -> Bool {
+      guard isUnwanted(to) else { return false }
+      dropped.append(to)
+      return true
+    }
+    confirmed.removeAll { drops($0.to) }
+    readsUnderWay -= dropped.count
+    reads.removeAll { drops($0.to) }
+    blockedReads.removeAll { drops($0.to) }
+    blockedPages.removeAll { drops($0.to) }
+    pages.removeAll { drops($0.to) }
+    longPages.removeAll { drops($0.to) }
+    return dropped
   }
 
   func abandon(_ token: UInt64, output: inout ReplicaOutput) {
@@ -172,6 +178,7 @@ extension Answer {
     switch self {
     case .page(let page): return fixed + Int(page.scannedBytes)
     case .item(let item): return fixed + (item?.bytes.count ?? 0)
+    case .itemPart(_, let wholeBytes): return fixed + Int(wholeBytes)
     case .conditionFailed(let old, _): return fixed + (old?.bytes.count ?? 0)
     case .catalog(let bytes): return fixed + (bytes?.count ?? 0)
     case .feature(let bytes): return fixed + bytes.count

@@ -6,7 +6,7 @@ public enum TransportLimits {
   /// that both speak, and refuse each other where there is none.
   ///
   /// docs/internals/releases.md says how to add a version.
-  public static let protocolVersion: UInt16 = 18
+  public static let protocolVersion: UInt16 = 19
   /// That of the release before, so that the processes of a cluster can be upgraded one by one.
   public static let oldestProtocolVersion: UInt16 = 18
 

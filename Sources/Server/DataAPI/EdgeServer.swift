@@ -1,4 +1,5 @@
 internal import Catalog
+internal import Coordinator
 package import Environment
 internal import HTTPServer
 public import NIOCore
@@ -56,8 +57,10 @@ public final class EdgeServer: Sendable {
         hosts: HostPolicy(allowedHosts: configuration.allowedHosts + [configuration.host]),
         cors: CORSPolicy(origins: configuration.corsOrigins), load: load, metrics: httpMetrics,
         seed: UInt64.random(in: .min ... .max))
+      let host = makeHost(eventLoop, index)
+      host.measurePressure = { [limits = configuration.limits] in Pressure(load, limits) }
       let service = Service(
-        target: makeHost(eventLoop, index), controlPlane: controlPlane, clock: clock, region: configuration.region,
+        target: host, controlPlane: controlPlane, clock: clock, region: configuration.region,
         otherRegions: regions?.otherNames ?? [],
         timer: { delayMs, work in eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(delayMs)) { work() } },
         timeToLiveIntervalMs: configuration.timeToLiveIntervalMs, metrics: metrics
@@ -91,4 +94,12 @@ public final class EdgeServer: Sendable {
 
   /// Stops accepting, finishes what is under way within the bound of the limits, closes the connections.
   public func shutDown() -> EventLoopFuture<Void> { server.shutDown() }
+}
+
+extension Pressure {
+  fileprivate init(_ load: ServerLoad, _ limits: HTTPLimits) {
+    self.init()
+    isCrowded = load.requestsInFlight > limits.crowdedRequestsMin
+    hasUnreadAnswers = load.answerBytesWaiting > limits.answerBytesWaitingMax
+  }
 }

@@ -18,33 +18,41 @@ extension Coordinator {
   /// Stands for the work that every request makes, so that a window holds 512 small ones.
   private static let requestBytes = 4 << 10
   private static let largeBytesMin = 16 << 10
+  /// The calls of one table that may wait for one window while the process is crowded.
+  private static let crowdedQueueMax = 64
 
   /// The usual size of the table's items, as gets have shown it; nil before the first one.
   public func usualItemBytes(of table: TableID) -> Int? { answerSizes.average(.item, of: table) }
 
   func charge(for call: PendingCall, to node: NodeID) -> Charge {
-    let known: Int? =
-      if let (kind, table) = call.sizedAnswer { answerSizes.average(kind, of: table) } else { call.bytesCarried }
-    let bytes = known ?? ItemSize.bytesMax
+    let carried = call.bytesCarried
+    let expected: Int? = if let (kind, table) = call.sizedAnswer { answerSizes.average(kind, of: table) } else { 0 }
+    let known: Int? = expected.map { max($0, carried) }
+    let bytes = known ?? max(ItemSize.bytesMax, carried)
     let isLarge = bytes >= Self.largeBytesMin
     let window = 2 * (link(to: node) ?? 0) + (isLarge ? 1 : 0)
     while windows.count <= window { windows.append(Window()) }
     return Charge(window: window, bytes: Self.requestBytes + bytes, isKnownLarge: isLarge && known != nil)
   }
 
-  /// Queues the call if its window is full or others wait for it.
+  /// False if the call has to wait because its window is full or others wait for it, or if it was refused.
   ///
   /// - Parameter turn: the window that has just let the call through.
-  func queues(_ call: PendingCall, _ charge: Charge, turn: Int?, now: Instant) -> Bool {
-    guard turn != charge.window, !windows[charge.window].hasRoom || windows[charge.window].hasQueue else {
-      return false
-    }
+  func admits(_ call: PendingCall, _ charge: Charge, turn: Int?, now: Instant) -> Bool {
+    let mayGo = turn == charge.window || windows[charge.window].isFree
+    let addsToUnreadAnswers = pressure.hasUnreadAnswers && charge.isKnownLarge
+    if mayGo, !addsToUnreadAnswers { return true }
     // A change in doubt could not be refused. Steps of transactions hold locks that others wait for.
-    guard let table = call.table, !call.isInDoubt else { return false }
-    call.request = nil
-    call.sentTo = nil
-    windows[charge.window].append(call, bytes: charge.bytes, of: table, now: now)
-    return true
+    guard let table = call.table, !call.isInDoubt else { return true }
+    let addsToCrowd = pressure.isCrowded && windows[charge.window].queueLength(of: table) >= Self.crowdedQueueMax
+    if addsToUnreadAnswers || addsToCrowd {
+      finish(call.token, .failed(.overloaded))
+    } else {
+      call.request = nil
+      call.sentTo = nil
+      windows[charge.window].append(call, bytes: charge.bytes, of: table, now: now)
+    }
+    return false
   }
 
   func begin(_ charge: Charge, for call: PendingCall) {
@@ -56,9 +64,10 @@ extension Coordinator {
     if let charge = call.charge.take() { windows[charge.window].ended(bytes: charge.bytes) }
   }
 
-  func note(_ answer: Answer, to call: PendingCall, now: Instant) {
+  /// - Parameter bytes: of the items that were moved for the call.
+  func noteAnswer(to call: PendingCall, bytes: Int?, now: Instant) {
     if let charge = call.charge { windows[charge.window].answered(now: now) }
-    if let (kind, table) = call.sizedAnswer { answerSizes.note(answer, kind, of: table) }
+    if let bytes, let (kind, table) = call.sizedAnswer { answerSizes.note(bytes: bytes, kind, of: table) }
   }
 
   func sendQueued(now: Instant) {
@@ -90,19 +99,26 @@ extension PendingCall {
   /// Nil if the request itself tells how large its work is.
   fileprivate var sizedAnswer: (kind: AnswerSizes.Kind, table: TableID)? {
     switch call {
-    case .get(let key, _): (.item, key.table)
+    case .get(let key, _, _): (.item, key.table)
     case .query(let range), .scan(let range): (.page, range.lower.table)
     case .stream(let read, _): (.streamPage, read.table)
     case .write(let write): if case .update = write.action { (.update, write.key.table) } else { nil }
+    case .procedure(let procedure): procedure.load.map { (.transaction, $0.key.table) }
     default: nil
     }
   }
 
   fileprivate var bytesCarried: Int {
     switch call {
-    case .write(let write): if case .put(let item) = write.action { item.bytes.count } else { 0 }
+    case .write(let write): write.putBytes
+    case .procedure(let procedure): procedure.load?.bytesCarried ?? 0
     case .step(let step): step.request.bytesCarried
     default: 0
     }
   }
+}
+
+extension ItemWrite {
+  /// Zero unless it is a put.
+  var putBytes: Int { if case .put(let item) = action { item.bytes.count } else { 0 } }
 }

@@ -29,7 +29,11 @@ struct Window {
   private var flowingSince = Instant.zero
 
   var hasQueue: Bool { !queues.isEmpty }
-  var hasRoom: Bool { bytesUnderWay < Self.bytesMax }
+  private var hasRoom: Bool { bytesUnderWay < Self.bytesMax }
+  /// A new call need not wait.
+  var isFree: Bool { hasRoom && !hasQueue }
+
+  func queueLength(of table: TableID) -> Int { queues.first { $0.table == table }?.calls.count ?? 0 }
 
   mutating func sent(bytes: Int) { bytesUnderWay += bytes }
 

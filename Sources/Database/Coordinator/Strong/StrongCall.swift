@@ -118,7 +118,8 @@ extension Call {
     case .write(var write):
       write.key = try write.key.moved(to: table, type)
       return .write(write)
-    case .get(let key, let consistent): return .get(try key.moved(to: table, type), consistent: consistent)
+    case .get(let key, let consistent, let wanted):
+      return .get(try key.moved(to: table, type), consistent: consistent, wanted: wanted)
     case .query(var range) where range.lower < range.upper:
       var reader = ByteReader(range.lower.bytes, in: RowKey.headerBytes..<range.lower.bytes.count)
       let partition = RowKey(table: table, partition: try KeyCodec.readPartition(type, from: &reader))

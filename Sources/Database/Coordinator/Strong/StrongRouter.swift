@@ -66,7 +66,7 @@ extension Call {
   fileprivate var tableWithNewestItems: TableID? {
     switch self {
     case .write(let write): write.key.table
-    case .get(let key, consistent: true): key.table
+    case .get(let key, consistent: true, _): key.table
     case .query(let range), .scan(let range): range.consistent ? range.lower.table : nil
     case .changeBackups(.create(_, _, let table, _)): table
     default: nil

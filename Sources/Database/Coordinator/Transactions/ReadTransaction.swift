@@ -24,6 +24,8 @@ struct ReadTransaction: Procedure {
     items = keys.map { _ in nil }
   }
 
+  var load: ProcedureLoad? { ProcedureLoad(key: keys[0], bytesCarried: 0) }
+
   mutating func next(after results: [StepResult], _ context: inout ProcedureContext) -> ProcedureRound {
     guard stage != .starting else { return read(context.map) }
     guard !results.contains(where: \.metClosedShard) else {

@@ -56,6 +56,10 @@ struct WriteTransaction: Procedure {
     self.token = token
   }
 
+  var load: ProcedureLoad? {
+    ProcedureLoad(key: actions[0].write.key, bytesCarried: actions.reduce(0) { $0 + $1.write.putBytes })
+  }
+
   mutating func next(after results: [StepResult], _ context: inout ProcedureContext) -> ProcedureRound {
     switch stage {
     case .starting: start(&context)

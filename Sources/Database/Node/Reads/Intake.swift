@@ -10,11 +10,18 @@ struct Intake {
   /// Nil before the turn's first request.
   private var time: TimeSlice?
   private var isOver = false
+  private var waitingBytes = 0
 
   private static let timeMax = Span.milliseconds(5)
+  /// Each loop of a coordinator sends a few MiB at a time, so only very many of them come near this.
+  static let bytesMax = 64 << 20
 
   var isEmpty: Bool { waiting.isEmpty }
   var count: Int { waiting.count }
+
+  func hasRoom(for request: Request) -> Bool {
+    waitingBytes == 0 || waitingBytes + request.operation.bytesCarried <= Self.bytesMax
+  }
 
   mutating func take(
     _ request: Request, from connection: UInt64, _ clock: @escaping () -> Instant, _ submit: (Request, ReplyTo) -> Void
@@ -22,6 +29,7 @@ struct Intake {
     let to = ReplyTo.connection(connection, request: request.id)
     guard waiting.isEmpty, !isOver else {
       Probes.hit(.requestWaitsForAnotherTurn)
+      waitingBytes += request.operation.bytesCarried
       return waiting.append((request, to))
     }
     self.submit(request, to, clock, submit)
@@ -30,7 +38,10 @@ struct Intake {
   /// Submits waiting requests at the end of a turn: as many as time allows, and at least one.
   mutating func nextTurn(_ clock: @escaping () -> Instant, _ submit: (Request, ReplyTo) -> Void) {
     begin()
-    while !isOver, let next = waiting.popFirst() { self.submit(next.request, next.to, clock, submit) }
+    while !isOver, let next = waiting.popFirst() {
+      waitingBytes -= next.request.operation.bytesCarried
+      self.submit(next.request, next.to, clock, submit)
+    }
     begin()
   }
 
@@ -53,11 +64,16 @@ struct Intake {
     self.time = time
   }
 
-  /// Nobody waits for answers on that connection any more. Changes still take effect, as if they had gone in at once.
-  mutating func forgetReads(of connection: UInt64) {
+  /// Drops the reads that nobody waits for any more, and returns where their answers would have gone. Changes still take
+  /// effect, as if they had gone in at once.
+  mutating func dropReads(where isUnwanted: (ReplyTo) -> Bool) -> [ReplyTo] {
+    var dropped: [ReplyTo] = []
     waiting.removeAll { request, to in
-      guard case .connection(connection, _) = to else { return false }
-      return request.operation.isRead
+      guard request.operation.isRead, isUnwanted(to) else { return false }
+      waitingBytes -= request.operation.bytesCarried
+      dropped.append(to)
+      return true
     }
+    return dropped
   }
 }

@@ -10,6 +10,8 @@ struct ReadRounds {
   private var longPagesRestUntil = Instant.zero
   /// The replica whose reads come first this time.
   private var first = 0
+  /// Of the reads under way that want only some attributes.
+  var wanted: [ReplyTo: WantedAttributes] = [:]
 
   /// The replicas take turns at going first, so that the same reads do not always wait.
   mutating func answer(
@@ -36,9 +38,21 @@ struct ReadRounds {
     if !free.isEmpty { for replica in replicas { replica.unblock(free) } }
   }
 
-  mutating func forget(_ connection: UInt64, _ replicas: [Replica]) {
+  mutating func forget(_ connection: UInt64) {
     blocked.remove(connection)
-    for replica in replicas { replica.forgetReads(of: connection) }
+    wanted = wanted.filter { !$0.key.isOn(connection) }
+  }
+
+  /// The answer as it is sent.
+  mutating func trim(_ answer: Answer, to: ReplyTo) -> Answer {
+    guard !wanted.isEmpty, let attributes = wanted.removeValue(forKey: to) else { return answer }
+    return attributes.trim(answer)
+  }
+}
+
+extension ReplyTo {
+  func isOn(_ connection: UInt64) -> Bool {
+    if case .connection(connection, _) = self { true } else { false }
   }
 }
 

@@ -17,7 +17,9 @@ public struct HTTPLimits: Sendable {
   /// One read may hold more pipelined requests than the connection may have in flight; beyond this they are refused.
   public var queuedPerConnectionMax = 1_024
   /// Requests of the process that wait for their answer; beyond it they are refused.
-  public var inFlightPerProcessMax = 4_096
+  public var inFlightPerProcessMax = 16_384
+  /// Beyond this number of them, the API refuses requests for the tables that have long queues.
+  public var crowdedRequestsMin = 4_096
   /// Open connections of the server; beyond it a connection is answered with the reason and closed.
   public var connectionsMax = 8_192
   /// What a client may send on one HTTP/2 stream before it is read.

@@ -22,9 +22,9 @@ package final class ServedBodies: Sendable {
 
   /// False if there is no room for so many bytes.
   package func take(_ count: Int) -> Bool {
-    guard bytes.load(ordering: .relaxed) + count <= bytesMax else { return false }
-    bytes.wrappingAdd(count, ordering: .relaxed)
-    return true
+    if bytes.wrappingAdd(count, ordering: .relaxed).newValue <= bytesMax { return true }
+    giveBack(count)
+    return false
   }
 
   package func giveBack(_ count: Int) { bytes.wrappingSubtract(count, ordering: .relaxed) }

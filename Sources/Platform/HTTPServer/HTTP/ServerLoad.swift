@@ -9,10 +9,10 @@ package final class ServerLoad: Sendable {
 
   package init() {}
 
-  var requestsInFlight: Int { requests.load(ordering: .relaxed) }
+  package var requestsInFlight: Int { requests.load(ordering: .relaxed) }
   var bodyBytesInFlight: Int { bodyBytes.load(ordering: .relaxed) }
   /// Of long answers that clients have not taken yet.
-  var answerBytesWaiting: Int { answerBytes.load(ordering: .relaxed) }
+  package var answerBytesWaiting: Int { answerBytes.load(ordering: .relaxed) }
   var openConnections: Int { connections.load(ordering: .relaxed) }
 
   func addRequest() { requests.wrappingAdd(1, ordering: .relaxed) }

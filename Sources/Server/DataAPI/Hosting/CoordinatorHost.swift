@@ -30,6 +30,10 @@ public final class CoordinatorHost: CallTarget {
   private var ticker: RepeatedTask?
   private var strong: StrongRouter?
   private var quorum: CoordinatorHost?
+  /// Tells what the process is short of. It is asked once a turn.
+  var measurePressure: () -> Pressure = { Pressure() } {
+    didSet { quorum?.measurePressure = measurePressure }
+  }
 
   /// - Parameters:
   ///   - clock: the machine's own.
@@ -105,8 +109,8 @@ public final class CoordinatorHost: CallTarget {
     submitHere(call) { [coordinator] outcome in completion(outcome, coordinator.takeAttempts(of: token)) }
   }
 
-  public func linkUp(_ node: NodeID) {
-    coordinator.linkUp(node, now: clock.now)
+  public func linkUp(_ node: NodeID, isOfEarlierRelease: Bool = false) {
+    coordinator.linkUp(node, isOfEarlierRelease: isOfEarlierRelease, now: clock.now)
     scheduleTurnEnd()
   }
 
@@ -159,5 +163,6 @@ public final class CoordinatorHost: CallTarget {
       }
       completion.run(outcome)
     }
+    coordinator.pressure = measurePressure()
   }
 }

@@ -1,4 +1,5 @@
 internal import Coordinator
+internal import Expressions
 internal import HTTPServer
 internal import Items
 internal import Messages
@@ -14,6 +15,7 @@ final class BatchFetch {
     let key: EncodedItem
     let table: String
     let isConsistent: Bool
+    let attributes: WantedAttributes?
     let usualBytes: Int
   }
 
@@ -21,7 +23,10 @@ final class BatchFetch {
   private let budget: ServedBodies
   private var next = 0
   private var underWay = 0
+  /// Of the whole items, which the answer's limit counts.
   private var bytes = 0
+  /// Of the attributes that were fetched, which the process's budget counts.
+  private var heldBytes = 0
   private var countedBytes = 0
   /// An item was refused or did not fit, so no further wave follows.
   private var isOver = false
@@ -30,8 +35,11 @@ final class BatchFetch {
     budget = service.bodies
     wanted = zip(request.tables, handles).flatMap { table, handle in
       let usualBytes = service.target.usualItemBytes(of: handle.id) ?? 0
+      let attributes = table.expressions?.projection?.wanted(with: handle.ownKeys)
       return table.keys.map {
-        Wanted(key: $0, table: table.table, isConsistent: table.options.consistentRead, usualBytes: usualBytes)
+        Wanted(
+          key: $0, table: table.table, isConsistent: table.options.consistentRead, attributes: attributes,
+          usualBytes: usualBytes)
       }
     }
   }
@@ -55,14 +63,16 @@ final class BatchFetch {
     for position in first..<next {
       let item = wanted[position]
       run.perform(position, on: item.table) { (handle) throws(APIError) in
-        .get(try KeyChecks.rowKey(ofKey: item.key, handle), consistent: item.isConsistent)
+        .get(try KeyChecks.rowKey(ofKey: item.key, handle), consistent: item.isConsistent, wanted: item.attributes)
       }
     }
   }
 
   private func review(_ result: BatchRun.Result, _ run: BatchRun) -> BatchRun.Result {
     var result = result
-    if case .done(.item(let item?)) = result, !keeps(item) { result = .unprocessed(.overloaded) }
+    if case .done(let outcome) = result, let fetched = FetchedItem(outcome), !keeps(fetched) {
+      result = .unprocessed(.overloaded)
+    }
     if case .unprocessed = result { isOver = true }
     underWay -= 1
     guard underWay == 0 else { return result }
@@ -70,14 +80,16 @@ final class BatchFetch {
     return result
   }
 
-  private func keeps(_ item: EncodedItem) -> Bool {
-    let total = bytes + item.bytes.count
+  private func keeps(_ fetched: FetchedItem) -> Bool {
+    let total = bytes + fetched.sizeBytes
+    let held = heldBytes + (fetched.item?.bytes.count ?? 0)
     guard total <= Self.answerBytesMax else { return false }
-    if total >= ServedBodies.countedBytesMin {
-      guard budget.take(total - countedBytes) else { return false }
-      countedBytes = total
+    if held >= ServedBodies.countedBytesMin {
+      guard budget.take(held - countedBytes) else { return false }
+      countedBytes = held
     }
     bytes = total
+    heldBytes = held
     return true
   }
 }

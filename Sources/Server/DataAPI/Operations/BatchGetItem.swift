@@ -111,10 +111,11 @@ enum BatchGetItem {
     return request.tables.map { table in
       var part = Part()
       for key in table.keys {
-        if case .done(.item(let item)) = results[position] {
-          if let item { part.items.append(item) }
-          part.units += ConsumedCapacity.read(
-            bytes: item?.sizeBytes ?? 0, consistent: table.options.consistentRead)
+        if case .done(let outcome) = results[position], let fetched = FetchedItem(outcome) {
+          if let item = fetched.item { part.items.append(item) }
+          if request.capacity != .none {
+            part.units += ConsumedCapacity.read(bytes: fetched.sizeBytes, consistent: table.options.consistentRead)
+          }
         } else {
           part.unprocessed.append(key)
         }

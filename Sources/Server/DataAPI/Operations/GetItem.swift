@@ -16,14 +16,14 @@ enum GetItem {
     exchange.perform(on: table) { (table) throws(APIError) in
       let row = try KeyChecks.rowKey(ofKey: key, table)
       try expressions.checkScalarKeys(table)
-      return .get(row, consistent: consistent)
+      return .get(row, consistent: consistent, wanted: projection?.wanted(with: table.ownKeys))
     } done: { outcome, table in
-      guard case .item(let item) = outcome else { fatalError("A read ended with the outcome of another call.") }
-      exchange.noteReturned(item, of: table)
-      var writer: JSONWriter = beginBody(item, projection)
+      guard let fetched = FetchedItem(outcome) else { fatalError("A read ended with the outcome of another call.") }
+      exchange.noteReturned(fetched.item, of: table)
+      var writer: JSONWriter = beginBody(fetched.item, projection)
       // The size decides the units; it is a walk over the item, for the few who ask.
       if capacity != .none {
-        let units = ConsumedCapacity.read(bytes: item?.sizeBytes ?? 0, consistent: consistent)
+        let units = ConsumedCapacity.read(bytes: fetched.sizeBytes, consistent: consistent)
         ConsumedCapacity(table: table.name, units: units).writeMember(capacity, to: &writer)
       }
       writer.endObject()

@@ -121,7 +121,8 @@ extension Exchange {
     perform(on: table) { [operation] (table) throws(APIError) in
       let source = try ReadSource(table, indexName: read.indexName, for: operation)
       try read.checkConsistency(source)
-      let range = try build(source)
+      var range = try build(source)
+      range.wanted = read.expressions.projection?.wanted(with: source.keyAttributes)
       asked = range
       return operation == .query ? .query(range) : .scan(range)
     } done: { [self] outcome, table in

@@ -16,7 +16,7 @@ enum Submission {
   func accesses(_ source: (RowKey) -> RowSource) -> [RowAccess] {
     switch self {
     case .call(.write(let write)): [RowAccess(source: source(write.key), key: write.key, write: write)]
-    case .call(.get(let key, let consistent)): [RowAccess(source: source(key), key: key, isConsistent: consistent)]
+    case .call(.get(let key, let consistent, _)): [RowAccess(source: source(key), key: key, isConsistent: consistent)]
     case .call(.query(let range)):
       [RowAccess(source: source(range.lower), key: range.lower, isConsistent: range.consistent)]
     case .call(.scan(let range)): [RowAccess(source: source(range.lower), key: nil, isConsistent: range.consistent)]

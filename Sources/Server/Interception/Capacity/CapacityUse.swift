@@ -60,6 +60,7 @@ extension RowAccess {
     case .written(let answer): written(answer)
     case .conditionFailed(_, let bytes): written(WriteAnswer(oldBytes: bytes, newBytes: 0))
     case .item(let item): [read(bytes: item?.sizeBytes ?? 0)]
+    case .itemPart(_, let wholeBytes): [read(bytes: wholeBytes)]
     case .page(let page): [read(bytes: Int(page.scannedBytes) + Int(page.fetchedSteps) * 4_096)]
     case .transaction(.committed(let answers)): written(answers[position])
     case .transaction(.read(let items)): [read(bytes: items[position]?.sizeBytes ?? 0)]

@@ -28,7 +28,7 @@ struct StaleRead {
     self.cutoff = cutoff
     isScan = access.key == nil
     switch part.submission {
-    case .call(.get(let key, _)): rows = .item(key)
+    case .call(.get(let key, _, _)): rows = .item(key)
     case .call(.query(let range)), .call(.scan(let range)): rows = .range(range)
     default: return nil
     }
@@ -40,6 +40,7 @@ struct StaleRead {
     case .item(let key): return .call(.get(key, consistent: false))
     case .range(var range):
       range.filter = nil
+      range.wanted = nil
       range.countOnly = false
       range.limit = range.limit.map { UInt32(clamping: Int($0) + count) }
       return .call(isScan ? .scan(range) : .query(range))

@@ -120,7 +120,7 @@ package final class CoordinatorLinks: DialerDelegate {
 
   package func linkUp(_ link: Link, peer: Handshake) {
     guard let node = names[peer.process] else { return }
-    host?.linkUp(node)
+    host?.linkUp(node, isOfEarlierRelease: link.protocolVersion < TransportLimits.protocolVersion)
   }
 
   package func linkDown(_ link: Link, reason: LinkFailure) {

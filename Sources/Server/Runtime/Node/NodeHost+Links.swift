@@ -127,6 +127,7 @@ extension NodeHost: DialerDelegate {
       counters.requests.add(UInt64(requests.count))
       node.received(requests, connection: UInt64(link.tag), now: now)
     case .timed(let requests) where !link.isDialed: node.startTiming(requests, connection: UInt64(link.tag), now: now)
+    case .abandoned(let requests) where !link.isDialed: node.abandon(requests, connection: UInt64(link.tag))
     case .responses(let responses) where link.isDialed:
       if let other = regional[link.peer.process] {
         return node.received(responses, from: other.node, of: other.region, now: now)

@@ -294,7 +294,7 @@ package final class NodeHost {
         }
       }
       for frame in OperationFrame.encode(responses) { send(frame, on: link) }
-      if link.queuedBytes > Self.unsentBytesMax { mayHaveSlowLinks = true }
+      if link.queuedBytes > Self.shortQueueBytesMax { mayHaveSlowLinks = true }
       return
     }
     for response in responses { localWaiters.removeValue(forKey: response.id)?(response.answer) }

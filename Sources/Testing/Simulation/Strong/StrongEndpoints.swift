@@ -71,7 +71,7 @@ extension SimulatedCluster {
 
 extension Call {
   fileprivate var asQuery: Call {
-    guard case .get(let key, _) = self, let end = RowKey.end(ofPrefix: key.bytes) else { return self }
+    guard case .get(let key, _, _) = self, let end = RowKey.end(ofPrefix: key.bytes) else { return self }
     return .query(RangeRead(lower: key, upper: RowKey(bytes: end), consistent: true))
   }
 
@@ -84,7 +84,7 @@ extension Call {
     case .write(var write):
       write.key = move(write.key)
       return .write(write)
-    case .get(let key, let consistent): return .get(move(key), consistent: consistent)
+    case .get(let key, let consistent, _): return .get(move(key), consistent: consistent)
     case .query(let range): return Call.get(move(range.lower), consistent: true).asQuery
     default: return SimulatedTable(id: table).scan(consistent: true)
     }

@@ -119,10 +119,12 @@ extension SimulatedCluster {
   private func handleRouting(_ event: Event) {
     switch event {
     case .requests(let router, let life, let to, let frame):
-      guard case .requests(let requests) = try? OperationFrame(frame) else {
-        fatalError("A request frame is malformed.")
+      let connection = Self.connection(ofRouter: router, life: life)
+      switch try? OperationFrame(frame) {
+      case .requests(let requests): onNode(to) { $0.received(requests, connection: connection, now: $1) }
+      case .abandoned(let requests): onNode(to) { node, _ in node.abandon(requests, connection: connection) }
+      default: fatalError("A request frame is malformed.")
       }
-      onNode(to) { $0.received(requests, connection: Self.connection(ofRouter: router, life: life), now: $1) }
     case .responses(let from, let life, let router, let routerLife, let frame):
       guard machine(from).life == life else { return }
       onCoordinator(router, routerLife) { $0.received(frame, from: from, now: $1) }
@@ -211,7 +213,9 @@ extension SimulatedCluster {
     onTurn?(id, effects)
     if trace.isKept { noteLeadership(of: machine) }
     if let failure = effects.failure { return failed(id, .end, failure) }
-    for (to, bytes, _) in effects.consensus { send(.consensus(from: id, to: to, bytes), from: id, to: to) }
+    for (to, bytes, isUrgent) in effects.consensus {
+      send(.consensus(from: id, to: to, bytes), from: id, to: to, isUrgent: isUrgent)
+    }
     if losesPower(machine, after: effects) { return }
     for (to, bytes) in effects.bulk { send(.bulk(from: id, to: to, bytes), from: id, to: to) }
     for (to, requests) in effects.requests {
