@@ -34,15 +34,16 @@ class Workload(NamedTuple):
     name: str
     settings: dict[str, int]
     peak_clients: tuple[int, ...]
+    narrow_mbit: int
 
 
 LARGE_ITEMS = {"records": 100, "fieldBytes": ITEM_BYTES}
 WORKLOADS = {
-    "small_puts": Workload("put", {"records": 100_000}, (16, 128, 1_000)),
-    "small_gets": Workload("get", {"records": 1_000}, (16, 128, 1_000)),
-    "large_puts": Workload("put", LARGE_ITEMS, (4, 16, 128)),
-    "large_gets": Workload("get", LARGE_ITEMS, (4, 32, 400)),
-    "large_transactions": Workload("transact-put", {"puts": 2, "fieldBytes": ITEM_BYTES}, (4, 16, 128)),
+    "small_puts": Workload("put", {"records": 100_000}, (16, 128, 1_000), 10),
+    "small_gets": Workload("get", {"records": 1_000}, (16, 128, 1_000), 10),
+    "large_puts": Workload("put", LARGE_ITEMS, (4, 16, 128), 100),
+    "large_gets": Workload("get", LARGE_ITEMS, (4, 32, 400), 100),
+    "large_transactions": Workload("transact-put", {"puts": 2, "fieldBytes": ITEM_BYTES}, (4, 16, 128), 100),
 }
 
 
@@ -91,7 +92,9 @@ def time_until_calm(cluster: LocalCluster, since: float) -> str:
 
 @pytest.mark.long
 @pytest.mark.parametrize("kind", WORKLOADS)
-def test_five_times_the_peak_is_only_throttled(tmp_path: Path, kind: str) -> None:
+@pytest.mark.parametrize("links", ["fast", "narrow"])
+def test_five_times_the_peak_is_only_throttled(tmp_path: Path, kind: str, links: str) -> None:
+    """Narrow links lower the peak, so that a small machine can offer five times its rate."""
     workload = WORKLOADS[kind]
     puts = [request("PutItem", TableName="small", Item=key(number)) for number in range(2)]
     gets = [request("GetItem", TableName="small", Key=key(number), ConsistentRead=True) for number in range(2)]
@@ -99,6 +102,9 @@ def test_five_times_the_peak_is_only_throttled(tmp_path: Path, kind: str) -> Non
         region = cluster.description["regions"][0]
         [coordinator] = region["coordinators"]
         load(cluster, workload, "--prepare-only")
+        if links == "narrow":
+            processes = [each["name"] for each in [coordinator, *region["nodes"]]]
+            cluster.text("cluster", "rate", *processes, "--mbit", str(workload.narrow_mbit))
         terms_before = term_sum(cluster)
         peak = find_peak(cluster, workload)
         pace = flood_pace(workload, peak)
@@ -120,9 +126,9 @@ def test_five_times_the_peak_is_only_throttled(tmp_path: Path, kind: str) -> Non
     print(f"memory: coordinator {coordinator_bytes // MIB} MiB, nodes {[each // MIB for each in node_bytes]} MiB")
     print(f"{new_terms} new terms")
     assert successes_per_second(flood) > 0
-    assert errors, "the flood overloaded nothing: the generator needs more processor time or more clients"
-    assert set(errors) == {THROTTLED}
-    assert set(other.outcomes()) - {THROTTLED} == {OK}
+    assert errors or links == "fast", "the flood overloaded nothing: the generator needs more processor time or more clients"
+    assert set(errors) <= {THROTTLED}
+    assert set(other.outcomes()) == {OK}
     assert new_terms == 0
     assert coordinator_bytes < COORDINATOR_BYTES_MAX
     assert max(node_bytes) < NODE_BYTES_MAX

@@ -9,6 +9,8 @@ struct AdmissionTests {
   private static let flooded = TableID(1)
   private static let other = TableID(2)
 
+  private static let largeInWindow = 6
+
   private var bench = Bench()
   private var underWay: [Sent] = []
   private var nextToken: UInt64 = 100
@@ -80,6 +82,19 @@ struct AdmissionTests {
     for sent in underWay.dropFirst(ahead) { bench.answer(sent, .written(WriteAnswer(oldBytes: 0, newBytes: 9))) }
     collect()
     #expect(ended.contains("\(token) written"))
+  }
+
+  @Test mutating func largeCallsThatLookForALeaderKeepToTheWindow() throws {
+    put(bytes: 100, in: Self.flooded)
+    bench.answer(underWay.removeFirst(), .refused(.notLeader(leader: nil)))
+    put(bytes: 390_000, in: Self.flooded, count: 200)
+    for _ in 0..<200 {
+      bench.advance(.milliseconds(2))
+      collect()
+    }
+    let large = underWay.filter { $0.request.operation.bytesCarried > 100_000 }
+    #expect(
+      !large.isEmpty && Dictionary(grouping: large, by: \.node).values.allSatisfy { $0.count <= Self.largeInWindow })
   }
 
   @Test mutating func smallCallsPassLargeOnes() {

@@ -30,6 +30,22 @@ struct SlowNodeTests {
     #expect(outcomes(of: writer.put, written, delayMs: delayMs, &writer) == ["1 written"])
   }
 
+  /// Each repeat would add to the queue that made the first request slow.
+  @Test func noWriteIsRepeatedWhileALongQueueMoves() throws {
+    var bench = Bench()
+    bench.learnCatalog()
+    bench.advance(.seconds(2))
+    try bench.meetLeader()
+    for token: UInt64 in 1...150 { bench.coordinator.submit(bench.put, token: token, now: bench.now) }
+    var repeats = 0
+    for sent in bench.takeRequests().filter(\.isWrite) {
+      bench.advance(.milliseconds(20))
+      bench.answer(sent, .written(WriteAnswer(oldBytes: 0, newBytes: 9)))
+      repeats += bench.takeRequests().count(where: \.isWrite)
+    }
+    #expect(repeats == 0 && bench.outcomes().count { $0.hasSuffix("written") } == 150)
+  }
+
   @Test func aSlowNodeThatFallsSilentIsLeft() throws {
     var bench = Bench()
     bench.learnCatalog()

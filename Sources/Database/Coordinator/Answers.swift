@@ -14,6 +14,7 @@ extension Coordinator {
       refused(refusal, call, by: Leader(node: node, term: response.term, isCertain: true), now: now)
       return
     }
+    noteAnswerTime(of: call, now: now)
     noteAnswer(to: call, bytes: answer.itemBytes, now: now)
     if !call.isEventual { learn(Leader(node: node, term: response.term, isCertain: true), of: call.shard) }
     switch call.stage {

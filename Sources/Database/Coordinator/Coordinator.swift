@@ -120,6 +120,8 @@ public final class Coordinator {
     /// Until then none of its requests is given up: it has served one too late. Were each request sent again after
     /// `attemptTimeout`, a node with a longer queue would work only on answers that nobody takes.
     var slowUntil = Instant.zero
+    /// The longest time that a request has lately taken, and when it was answered.
+    var slowest = (time: Span.zero, at: Instant.zero)
     var teller = ClockTeller()
     /// Until then eventual reads prefer other nodes: it has left a request unanswered.
     var avoidedUntil = Instant.zero
@@ -237,12 +239,6 @@ public final class Coordinator {
     sendQueued(now: now)
   }
 
-  private func noteLateAnswer(from node: NodeID, now: Instant) {
-    guard let position = link(to: node) else { return }
-    links[position].slowUntil = now + Self.slowSpan
-    links[position].avoidedUntil = .zero
-  }
-
   private func endDoubt(now: Instant) {
     doubtsCatalog = false
     for position in links.indices { links[position].wasDown = false }
@@ -298,47 +294,6 @@ public final class Coordinator {
     for place in held.indices { held[place].tokens.removeAll { tokens.contains($0) } }
     for token in overdue { expire(token) }
   }
-
-  private func giveUpAttempts(now: Instant) {
-    while let attempt = attempts.first {
-      let token = requests[attempt.request]
-      guard token == nil || attempt.endsAt <= now else { break }
-      attempts.removeFirst()
-      guard let token, let call = calls[token] else { continue }
-      if isStillServed(call, renewals: attempt.renewals, now: now) {
-        attempts.append((now + configuration.attemptTimeout, attempt.request, attempt.renewals + 1))
-        continue
-      }
-      if !knowsOtherLeader(than: call) { leaders[call.shard] = nil }
-      if let node = call.sentTo { noteSilence(of: node, now: now) }
-      answerLost(token, now: now)
-    }
-  }
-
-  private func noteSilence(of node: NodeID, now: Instant) {
-    guard let position = link(to: node) else { return }
-    links[position].avoidedUntil = now + Self.avoidedSpan
-    detours.doubt(node)
-  }
-
-  /// Whether a leader has answered that is not the node which has the call's request.
-  private func knowsOtherLeader(than call: PendingCall) -> Bool {
-    leaders[call.shard].map { $0.isCertain && $0.node != call.sentTo } ?? false
-  }
-
-  /// A node that many ask for long pages or large items is slow with each, and to ask again would only add to its work. It answers others
-  /// meanwhile, unlike one that stands still or is cut off.
-  private func isStillServed(_ call: PendingCall, renewals: Int, now: Instant) -> Bool {
-    guard let link = links.first(where: { $0.node == call.firstHop }), call.isEventual || !knowsOtherLeader(than: call)
-    else { return false }
-    if now < link.slowUntil { return true }
-    let mayTakeLong = call.isPage || call.charge?.isKnownLarge == true
-    return mayTakeLong && renewals < Self.renewalsMax && now.since(link.heardAt) < configuration.attemptTimeout
-  }
-
-  private static let renewalsMax = 3
-  private static let slowSpan = Span.seconds(2)
-  private static let avoidedSpan = Span.seconds(10)
 
   private func refreshInterval(now: Instant) -> Span {
     let isCalm = now >= doubtsMapUntil && !holdsCalls && procedures.unstartedCount == 0 && knowsLeaders

@@ -28,6 +28,7 @@ final class PendingCall {
   /// The last request that was sent for it, nil while it waits to be sent again.
   var request: UInt64?
   var sentTo: NodeID?
+  var sentAt = Instant.zero
   /// The node on whose link that request left: ``sentTo``, or its relay.
   var firstHop: NodeID?
   /// Nil unless a request is under way.

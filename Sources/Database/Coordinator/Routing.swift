@@ -38,8 +38,8 @@ extension Coordinator {
       return
     }
     let charge = charge(for: call, to: node)
-    // Others wait for the call that looks for their leader.
-    let isScout = !lags && leaders[shard]?.isCertain != true
+    // Others wait for the call that looks for their leader. Large ones would follow each other and flood the link.
+    let isScout = !lags && leaders[shard]?.isCertain != true && !charge.isKnownLarge
     guard isScout || admits(call, charge, turn: turn, now: now) else { return }
     begin(charge, for: call)
     if call.changesState { stamp(call, now: now) }
@@ -54,6 +54,7 @@ extension Coordinator {
     requests[request] = token
     if traced.callCount > 0 { noteAttempt(request, of: call, to: node, now: now) }
     call.request = request
+    call.sentAt = now
     call.sentTo = node
     call.firstHop = detours.relay(for: node) ?? node
     attempts.append((now + configuration.attemptTimeout, request, 0))

@@ -27,6 +27,7 @@ public final class Node {
   private let activeList = ActiveReplicas()
   /// A turn has ended since the last tick, so every service has seen the active replicas.
   private var hadTurn = false
+  private var tickDelays = TickDelays()
   private var intake = Intake()
   var longTransactions: LongTransactions = LongTransactions()
   var reads = ReadRounds()
@@ -126,7 +127,8 @@ public final class Node {
     clocks.tick(now: now, wallTimeMs: wallTimeMs)
     if exchange(&hadTurn, with: false) { activeList.renew(among: replicas) }
     rest.tick(now: now)
-    for replica in active { replica.tick(now) }
+    let grace = min(tickDelays.tick(now: now), configuration.overloadGraceMax)
+    for replica in active { replica.tick(now, grace: grace) }
     activity.tick(active, now: now)
     for service in services { service.tick(now: now) }
   }

@@ -56,6 +56,8 @@ public struct NodeConfiguration: Sendable {
   public var appendPause: Span = .zero
   /// A group without a new entry for this long rests (``RestService``); nil: none does.
   public var restDelay: Span?
+  /// How much later elections may begin while the node's machine is overloaded (``TickDelays``).
+  public var overloadGraceMax: Span = .zero
   /// A replica's overlay is not flushed for its size alone below this.
   public var storageFlushBytesMin = 1 << 20
   /// Records of changes are written to their file once they take so much memory, before the flush that they are part of.

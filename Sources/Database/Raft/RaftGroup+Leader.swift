@@ -18,13 +18,13 @@ extension RaftGroup {
 
   // MARK: Time
 
-  mutating func tickLeader() {
+  mutating func tickLeader(grace: Span) {
     if let due = transfer?.due, clock >= due {
       Probes.hit(.transferIsGivenUp)
       transfer = nil  // The target did not take over; this leader goes on.
     }
     if clock >= heartbeatDue {
-      guard holdsQuorum else {
+      guard holdsQuorum(grace: grace) else {
         Probes.hit(.leaderWithoutQuorumStepsDown)
         return becomeFollower(term: term, leader: nil)
       }
@@ -48,8 +48,8 @@ extension RaftGroup {
       })
   }
 
-  private var holdsQuorum: Bool {
-    !configuration.checkQuorum || clock.since(quorumContact) <= configuration.electionTimeoutMax
+  private func holdsQuorum(grace: Span) -> Bool {
+    !configuration.checkQuorum || clock.since(quorumContact) <= configuration.electionTimeoutMax + grace
   }
 
   mutating func openRound(sentAt: Instant) {

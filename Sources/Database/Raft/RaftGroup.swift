@@ -144,7 +144,7 @@ public struct RaftGroup: Sendable {
 
   // MARK: Time
 
-  /// When ``tick(_:)`` is due. Changes with every input.
+  /// When ``tick(_:grace:)`` is due. Changes with every input.
   public var nextDeadline: Instant {
     switch role {
     case .leader:
@@ -154,15 +154,18 @@ public struct RaftGroup: Sendable {
     }
   }
 
-  /// As ``tick(_:)``, where ``nextDeadline`` has come.
-  public mutating func tickIfDue(_ now: Instant) { if nextDeadline <= now { tick(now) } }
+  /// As ``tick(_:grace:)``, where ``nextDeadline`` has come.
+  public mutating func tickIfDue(_ now: Instant, grace: Span = .zero) {
+    if nextDeadline <= now { tick(now, grace: grace) }
+  }
 
-  public mutating func tick(_ now: Instant) {
+  /// - Parameter grace: a known leader and its followers wait this much longer for each other. No promise or lease changes.
+  public mutating func tick(_ now: Instant, grace: Span = .zero) {
     advance(now)
     switch role {
-    case .leader: tickLeader()
+    case .leader: tickLeader(grace: grace)
     case .follower, .preCandidate, .candidate:
-      guard clock >= nextDeadline else { return }
+      guard clock >= nextDeadline, leader == nil || clock.since(nextDeadline) >= grace else { return }
       // While the disk is behind, requests for votes would leave too late to win, and each new term would take away what
       // others have won meanwhile.
       if isSyncingElection { restartElectionTimer(clock) } else { askForPreVotes() }

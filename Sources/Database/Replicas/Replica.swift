@@ -202,9 +202,10 @@ public final class Replica {
     return isServing ? now.since(raft.soleUntil(now)) : freshness.staleness(now: now)
   }
 
-  public func tick(_ now: Instant) {
+  /// - Parameter grace: see ``RaftGroup/tick(_:grace:)``.
+  public func tick(_ now: Instant, grace: Span = .zero) {
     if isSwitching || isResting { return }
-    raft.tickIfDue(now)
+    raft.tickIfDue(now, grace: grace)
     settleMembers(now: now)
   }
 

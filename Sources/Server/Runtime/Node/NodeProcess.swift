@@ -216,6 +216,7 @@ private final class NodeAssembly: @unchecked Sendable {
     }
     configuration.appendPause = .microseconds(UInt64(tuning.appendPauseUs))
     configuration.restDelay = .seconds(1)
+    configuration.overloadGraceMax = .milliseconds(600)
     configuration.indexDelay = .milliseconds(UInt64(tuning.indexDelayMs))
     configuration.indexStatusTime = .milliseconds(UInt64(tuning.indexStatusMs))
     configuration.expiryDelayMs = UInt64(tuning.expiryDelayMs)

@@ -43,6 +43,7 @@ extension SimulationOptions {
     options.hasZones = options.nodes == 5 && zones.chance(1, in: 3)
     var repair = SeededRandom(seed: seed ^ 0x4E_FA14)
     if options.nodes == 5, repair.chance(1, in: 2) { options.repairAfter = .seconds(2 + repair.below(4)) }
+    if seed >= firstSeedWithLimits { options.overloadGraceMax = .milliseconds(600) }
     var disks = SeededRandom(seed: seed ^ 0xD15C_0001)
     options.measuresDisks = seed >= firstSeedWithLimits && disks.chance(2, in: 3)
     return options

@@ -265,6 +265,7 @@ extension SimulationOptions {
     configuration.idleFlushDelay = idleFlushDelay
     configuration.appendPause = appendPause
     configuration.restDelay = restDelay
+    configuration.overloadGraceMax = overloadGraceMax
     configuration.expiryDelayMs = expiryDelayMs
     configuration.repairAfter = repairAfter
     configuration.balancesLeaders = balancesLeaders

@@ -30,6 +30,8 @@ public struct SimulationOptions: Sendable {
   public var appendPause: Span = .zero
   /// Nil: groups never rest.
   public var restDelay: Span? = .seconds(1)
+  /// As in ``NodeConfiguration``. Stalls and pauses make a node use it.
+  public var overloadGraceMax = Span.zero
   public var expiryDelayMs: UInt64 = 0
   public var idleFlushDelay = Span.milliseconds(500)
   public var journalSegmentBytes = 256 << 10
