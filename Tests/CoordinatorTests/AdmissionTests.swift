@@ -9,8 +9,6 @@ struct AdmissionTests {
   private static let flooded = TableID(1)
   private static let other = TableID(2)
 
-  private static let largeInWindow = 6
-
   private var bench = Bench()
   private var underWay: [Sent] = []
   private var nextToken: UInt64 = 100
@@ -86,15 +84,16 @@ struct AdmissionTests {
 
   @Test mutating func largeCallsThatLookForALeaderKeepToTheWindow() throws {
     put(bytes: 100, in: Self.flooded)
-    bench.answer(underWay.removeFirst(), .refused(.notLeader(leader: nil)))
+    let sent = underWay.removeFirst()
+    bench.answer(sent, .refused(.notLeader(leader: nil)))
+    for other in [sent.node.next, sent.node.next.next] { bench.coordinator.linkDown(other, now: bench.now) }
     put(bytes: 390_000, in: Self.flooded, count: 200)
     for _ in 0..<200 {
       bench.advance(.milliseconds(2))
       collect()
     }
     let large = underWay.filter { $0.request.operation.bytesCarried > 100_000 }
-    #expect(
-      !large.isEmpty && Dictionary(grouping: large, by: \.node).values.allSatisfy { $0.count <= Self.largeInWindow })
+    #expect(large.count == 6)
   }
 
   @Test mutating func smallCallsPassLargeOnes() {

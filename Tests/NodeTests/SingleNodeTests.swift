@@ -140,6 +140,27 @@ import Testing
     #expect(node.running.overlayBytes <= 2 * node.configuration.overlayBytesMax)
   }
 
+  @Test func largeWritesLeaveRoomForSmallOnes() throws {
+    var configuration = TestNode.configuration()
+    configuration.overlayBytesMax = 1 << 20
+    configuration.journal = JournalConfiguration(segmentBytes: 4 << 20)
+    let node = TestNode(configuration)
+    try node.start()
+    let table = try node.makeTable()
+    /// Only the log is written, so nothing is flushed.
+    func put(_ name: String, bytes: Int) -> Answer? {
+      let id = node.submit(.write(.put(table, name, [UInt8](repeating: 2, count: bytes))))
+      for _ in 0..<10 where node.answers[id] == nil {
+        node.tick()
+        while node.runJob(.journal) {}
+      }
+      return node.answers[id]
+    }
+    let large = (0..<100).map { put("large-\($0)", bytes: 20_000) }
+    #expect(large.first??.isWritten == true && large.last == .refused(.overloaded))
+    #expect(put("small", bytes: 100)?.isWritten == true)
+  }
+
   /// Flushes that pay only when they are large must not wait for the next pause while writes are refused for want of memory.
   @Test func aFullOverlayIsFlushedHoweverSmallItIs() throws {
     var configuration = TestNode.configuration(shards: 3)

@@ -2,6 +2,9 @@ import Items
 
 /// What an operation asks of the loop that takes it in.
 extension Operation {
+  /// Operations that move so many bytes give way to smaller ones, in coordinators and in nodes.
+  public static let largeBytesMin = 16 << 10
+
   /// True if it changes nothing, so that nobody misses it when its asker has gone.
   public var isRead: Bool {
     switch self {

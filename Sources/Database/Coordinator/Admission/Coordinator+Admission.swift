@@ -17,7 +17,6 @@ extension Coordinator {
 
   /// Stands for the work that every request makes, so that a window holds 512 small ones.
   private static let requestBytes = 4 << 10
-  private static let largeBytesMin = 16 << 10
   /// The calls of one table that may wait for one window while the process is crowded.
   private static let crowdedQueueMax = 64
 
@@ -29,7 +28,7 @@ extension Coordinator {
     let expected: Int? = if let (kind, table) = call.sizedAnswer { answerSizes.average(kind, of: table) } else { 0 }
     let known: Int? = expected.map { max($0, carried) }
     let bytes = known ?? max(ItemSize.bytesMax, carried)
-    let isLarge = bytes >= Self.largeBytesMin
+    let isLarge = bytes >= Operation.largeBytesMin
     let window = 2 * (link(to: node) ?? 0) + (isLarge ? 1 : 0)
     while windows.count <= window { windows.append(Window()) }
     return Charge(window: window, bytes: Self.requestBytes + bytes, isKnownLarge: isLarge && known != nil)

@@ -179,8 +179,16 @@ final class LogService: NodeService {
       && overlayBytes <= node.configuration.overlayBytesMax
   }
 
+  /// Large writes of clients leave the last quarter of the room to small ones. So their flood does not stop other tables.
+  private func hasRoom(for operation: Operation) -> Bool {
+    guard hasRoom else { return false }
+    guard operation.bytesCarried >= Operation.largeBytesMin, !operation.isOfFeed else { return true }
+    return overlayBytes <= node.configuration.overlayBytesMax / 4 * 3
+  }
+
   /// Why a leader does not take that write now; nil if it does.
   func refusal(of operation: Operation, by replica: Replica) -> Answer? {
+    let hasRoom = hasRoom(for: operation)
     if hasRoom, !node.space.isAnyReserveReached { return nil }
     // A follower, or a leader that is handing over, answers `notLeader` itself: another member may have room.
     guard replica.raft.isLeader, !replica.raft.isHandingOver else { return nil }
