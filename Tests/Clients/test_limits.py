@@ -137,7 +137,7 @@ def test_an_announced_length_reserves_no_memory(capped) -> None:
 
 
 def test_requests_that_come_faster_than_answers_are_throttled(capped) -> None:
-    flood = [request("GetItem", b'{"TableName":"items","Key":{"id":{"S":"a"}},"ConsistentRead":true}') * 64] * 100
+    flood = [request("GetItem", b'{"TableName":"items","Key":{"id":{"S":"a"}},"ConsistentRead":true}') * 64] * 300
     gantry("cluster", "pause", "n1", "--data", capped.data)
     answered, _, _ = select.select([capped.send(each) for each in flood], [], [], 120)
     assert any("ThrottlingException" in answer(connection)[1] for connection in answered)

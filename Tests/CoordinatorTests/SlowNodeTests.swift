@@ -1,5 +1,6 @@
 import Coordinator
 import Environment
+import Items
 import Messages
 import Testing
 
@@ -44,6 +45,31 @@ struct SlowNodeTests {
       repeats += bench.takeRequests().count(where: \.isWrite)
     }
     #expect(repeats == 0 && bench.outcomes().count { $0.hasSuffix("written") } == 150)
+  }
+
+  /// The link is silent while the item passes, or because its node is gone.
+  @Test(arguments: [false, true]) func aLargePutIsRepeatedOnlyForAnotherLeader(hasSuccessor: Bool) throws {
+    var bench = Bench()
+    bench.learnCatalog()
+    bench.advance(.seconds(2))
+    let leader = try bench.meetLeader()
+    var item = AttributeMap()
+    item[[1]] = .binary(Array(repeating: 0, count: 100_000))
+    bench.coordinator.submit(
+      .write(ItemWrite(key: bench.key, action: .put(EncodedItem(item)))), token: 1, now: bench.now)
+    let named = hasSuccessor ? leader.next : nil
+    var receivers: [NodeID] = []
+    for _ in 0..<100 where receivers.count < 2 {
+      for sent in bench.takeRequests() {
+        if sent.isWrite { receivers.append(sent.node) }
+        if case .get = sent.request.operation, sent.request.shard.rawValue < 3, sent.node != leader {
+          bench.answer(
+            sent, sent.node == named ? .item(nil) : .refused(.notLeader(leader: named)), term: 8)
+        }
+      }
+      bench.advance(.milliseconds(20))
+    }
+    #expect(receivers == (hasSuccessor ? [leader, leader.next] : [leader]))
   }
 
   @Test func aSlowNodeThatFallsSilentIsLeft() throws {

@@ -28,6 +28,9 @@ struct UnwantedWorkTests {
   @Test(arguments: [false, true]) func aReadThatIsGivenUpIsAbandoned(isOfEarlierRelease: Bool) throws {
     var bench = try bench(isOfEarlierRelease: isOfEarlierRelease)
     let key = bench.key
+    // The table's items are small from now on.
+    bench.coordinator.submit(.get(key, consistent: true), token: 3, now: bench.now)
+    bench.answer(try #require(bench.takeRequests().first { $0.isRead(of: key) }), .item(nil))
     bench.coordinator.submit(.get(key, consistent: true), token: 1, now: bench.now)
     bench.coordinator.submit(bench.put, token: 2, now: bench.now)
     let read = try #require(bench.takeRequests().first { $0.isRead(of: key) })

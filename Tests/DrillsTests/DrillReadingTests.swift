@@ -82,6 +82,7 @@ struct DrillReadingTests {
     ("{at: 1s, fault: full-disk, delay: 1s}", "'delay' cannot be used with the fault 'full-disk'"),
     ("{at: 1s, fault: clock, offset: late}", "'offset' is a time such as 30s or -500ms"),
     ("{at: 1s, fault: kill, file: log}", "'file' cannot be used with the fault 'kill'"),
+    ("{at: 1s, fault: loss, groups: [n1, n2], above_bytes: 9}", "it belongs to 'large-loss'"),
     ("{at: 1s, fault: kill, target: others}", "cannot be 'others'"),
     ("{at: 1s, fault: kill, target: \",\"}", "'target' names nobody"),
     ("{at: 1s, fault: kill, target: n1,n2}", "takes quotes: target: \"n1,n2\""),

@@ -94,6 +94,15 @@ private func cluster(_ names: String...) -> ClusterDescription {
     #expect(faults.order(for: "n2") == #"{"faults":[\#(n2),\#(c1)]}"#)
   }
 
+  @Test func theSameGroupsInAnyOrderReplaceAFault() throws {
+    var faults = ClusterFaults()
+    faults.apply(try .rate(["c1", "n1,n2"], mbit: 1, of: description))
+    faults.apply(try .rate(["n2,n1", "c1"], mbit: 9, of: description))
+    faults.apply(try .loss(["n1", "n2"], aboveBytes: 1_400, of: description))
+    faults.apply(try .loss(["n2", "n1"], percent: 0, of: description))
+    #expect(faults.text == "n2,n1 | c1: 9 Mbit/s; n2 | n1: 0 % lost")
+  }
+
   @Test func aClockIsOffUntilItIsSetRight() throws {
     var faults = ClusterFaults()
     faults.apply(try .clock("n1,c1", offsetMs: -500, of: description))

@@ -23,14 +23,20 @@ extension Coordinator {
       guard token == nil || attempt.endsAt <= now else { break }
       attempts.removeFirst()
       guard let token, let call = calls[token] else { continue }
-      if isStillServed(call, renewals: attempt.renewals, now: now) {
+      let isServed = isStillServed(call, renewals: attempt.renewals, now: now)
+      if !isServed { doubtNode(of: call, now: now) }
+      if isServed || mayFillItsLink(call, now: now) {
         attempts.append((now + configuration.attemptTimeout, attempt.request, attempt.renewals + 1))
-        continue
+      } else {
+        answerLost(token, now: now)
       }
-      if !knowsOtherLeader(than: call) { leaders[call.shard] = nil }
-      if let node = call.sentTo { noteSilence(of: node, now: now) }
-      answerLost(token, now: now)
     }
+  }
+
+  /// Another leader and another way to the node are looked for.
+  private func doubtNode(of call: PendingCall, now: Instant) {
+    if !knowsOtherLeader(than: call) { leaders[call.shard] = nil }
+    if let node = call.sentTo { noteSilence(of: node, now: now) }
   }
 
   func noteSilence(of node: NodeID, now: Instant) {
@@ -56,6 +62,18 @@ extension Coordinator {
       && now.since(call.sentAt).nanoseconds < Self.slowestFactor * link.slowest.time.nanoseconds
     let mayTakeLong = call.isPage || call.charge?.isKnownLarge == true
     return othersTookAsLong || (mayTakeLong && renewals < Self.renewalsMax)
+  }
+
+  /// A narrow link is silent while one large item passes, and copies would only fill it. So such a request is given up only
+  /// for something better: another replica, another leader, or a detour.
+  private func mayFillItsLink(_ call: PendingCall, now: Instant) -> Bool {
+    guard call.charge?.isLarge == true, let node = call.sentTo, let hop = call.firstHop.flatMap(link(to:)) else {
+      return false
+    }
+    let isSilent = now.since(links[hop].heardAt) >= configuration.attemptTimeout
+    let mayTryOtherReplica = call.isEventual && call.misses == 0
+    let hasNewDetour = call.firstHop == node && detours.relay(for: node) != nil
+    return isSilent && !mayTryOtherReplica && !hasNewDetour && !knowsOtherLeader(than: call)
   }
 
   func noteAnswerTime(of call: PendingCall, now: Instant) {

@@ -153,8 +153,8 @@ struct LossCommand: AsyncParsableCommand {
     discussion: """
       This drops whole messages: a request, a response or a batch of them. That is harsher than packet loss, which TCP \
       turns into a delay (see delay). The loss lasts until heal or down. Repeat the command with the same groups to \
-      replace it. --percent 0 also removes a loss set in the topology. Requests signed for another region are not \
-      dropped (see partition).
+      replace it. --percent 0 also ends --above-bytes and a loss set in the topology. Requests signed for another \
+      region are not dropped (see partition).
       Examples:
         gantry cluster loss us-east-1 eu-west-1 --percent 2
         gantry cluster loss n1 n2,n3 --percent 0.5 --json

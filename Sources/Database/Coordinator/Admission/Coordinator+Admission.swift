@@ -13,6 +13,8 @@ extension Coordinator {
     let bytes: Int
     /// False if its table has not answered yet, although it then counts as large.
     let isKnownLarge: Bool
+
+    var isLarge: Bool { !window.isMultiple(of: 2) }
   }
 
   /// Stands for the work that every request makes, so that a window holds 512 small ones.

@@ -93,6 +93,8 @@ public struct ClusterCondition: Sendable, Equatable {
     return perMillion > 0 && impairment(from: from, to: to)?.lossPerMillion == perMillion
   }
 
+  public var areLinksWhole: Bool { faults.areLinksWhole }
+
   /// By how much a wall clock is off.
   public func clockOffsetMs(of name: String) -> Int { faults.clocks.first { $0.name == name }?.offsetMs ?? 0 }
 

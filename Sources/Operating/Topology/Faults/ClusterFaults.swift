@@ -58,9 +58,7 @@ package struct ClusterFaults: Equatable, Sendable {
       let cut = OneWay(from: from, to: to)
       if !isolated.contains(cut) { isolated.append(cut) }
     case .impair(let impairment):
-      impairments.removeAll { former in
-        former.groups == impairment.groups && former.subjects == impairment.subjects
-      }
+      impairments.removeAll(where: impairment.replaces)
       impairments.append(impairment)
     case .clock(let names, let offsetMs):
       clocks.removeAll { names.contains($0.name) }

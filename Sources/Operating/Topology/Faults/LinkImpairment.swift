@@ -39,7 +39,14 @@ package struct LinkImpairment: Equatable, Sendable {
   var bitsPerSecond: Int?
 
   /// Which of the settings it speaks of.
-  var subjects: [Bool] { [delay != nil, lossPerMillion != nil, frameBytesMax != nil, bitsPerSecond != nil] }
+  private var subjects: [Bool] { [delay != nil, lossPerMillion != nil, frameBytesMax != nil, bitsPerSecond != nil] }
+
+  /// The order of groups and names means nothing. A loss of 0 % also ends that of large messages.
+  func replaces(_ former: LinkImpairment) -> Bool {
+    let endsLossOfLarge = lossPerMillion == 0 && former.frameBytesMax != nil
+    let hasSameGroups = Set(groups.map { Set($0) }) == Set(former.groups.map { Set($0) })
+    return hasSameGroups && (subjects == former.subjects || endsLossOfLarge)
+  }
 
   package static func bitsPerSecond(mbit: Double) -> Int { Int((mbit * 1e6).rounded()) }
 

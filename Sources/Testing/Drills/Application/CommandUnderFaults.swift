@@ -74,7 +74,7 @@ struct CommandUnderFaults: Sendable {
       }
       let calls: Int = await course.endpoint.dataCalls
       let calmEnd: ContinuousClock.Instant = .now + Self.calm
-      evidence.convergence = try await Convergence.wait(for: course.cluster, ifAskedBy: course.drill)
+      evidence.convergence = try await Convergence.wait(for: course.cluster, ifAskedBy: course.drill, course.notes)
       try await TaskTimer.sleep(until: calmEnd)
       if plan.isService { evidence.obstacle = try await awaitRecovery(afterCalls: calls) }
     }
@@ -83,7 +83,7 @@ struct CommandUnderFaults: Sendable {
     if plan.traffic != nil { course.notes("\(Clocks.shown(seconds))  waiting for the end of 'traffic'") }
     _ = try await OnCancel.abandon { await (plan.isService ? sending : running).value }
     if course.drill.timeline.isEmpty {
-      evidence.convergence = try await Convergence.wait(for: course.cluster, ifAskedBy: course.drill)
+      evidence.convergence = try await Convergence.wait(for: course.cluster, ifAskedBy: course.drill, course.notes)
     }
   }
 

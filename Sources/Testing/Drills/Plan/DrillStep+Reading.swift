@@ -35,7 +35,9 @@ extension DrillStep {
     let name = try section.choice("fault")
     guard let kind = allFaults.first(where: { $0.name == name }) else { fatalError("Each choice is a fault's name.") }
     for key in Self.faultKeys where section.has(key.name) && !kind.keys.contains(where: { $0.name == key.name }) {
-      throw section.refusal(of: key.name, "cannot be used with the fault '\(name)'")
+      let owners = allFaults.filter { $0.keys.contains { $0.name == key.name } }
+      let hint = owners.count == 1 ? "; it belongs to '\(owners[0].name)'" : ""
+      throw section.refusal(of: key.name, "cannot be used with the fault '\(name)'\(hint)")
     }
     fault = try kind.read(section)
     duration = section.has("duration") ? try section.span("duration") : nil

@@ -3,6 +3,8 @@ internal import OS
 
 /// Waits until a cluster is whole and all its replicas are equal.
 struct Convergence: Sendable, Equatable {
+  private static let noteInterval = Duration.seconds(10)
+
   /// From the end of the timeline; nil: it did not come so far.
   var seconds: Double?
   /// What was in its way at last.
@@ -19,15 +21,20 @@ struct Convergence: Sendable, Equatable {
   }
 
   /// Nil at once if the drill expects nothing of it.
-  static func wait(for cluster: DrilledCluster, ifAskedBy drill: Drill) async throws -> Convergence? {
+  static func wait(
+    for cluster: DrilledCluster, ifAskedBy drill: Drill, _ notes: (String) -> Void = { _ in }
+  ) async throws -> Convergence? {
     guard drill.asks(.convergedWithinSeconds) else { return nil }
-    return try await wait(for: cluster, limit: drill.convergenceLimit)
+    return try await wait(for: cluster, limit: drill.convergenceLimit, notes)
   }
 
   /// - Parameter limit: when to give up.
-  private static func wait(for cluster: DrilledCluster, limit: Duration) async throws -> Convergence {
+  private static func wait(for cluster: DrilledCluster, limit: Duration, _ notes: (String) -> Void) async throws
+    -> Convergence
+  {
     let start = ContinuousClock.now
     var sawDifference = false
+    var nextNote = noteInterval
     while true {
       // Checksums cost each replica a look at all its rows, so they come last.
       var obstacles = try await cluster.view().obstacles
@@ -39,6 +46,12 @@ struct Convergence: Sendable, Equatable {
       let waited = ContinuousClock.now - start
       if obstacles.isEmpty { return Convergence(seconds: Clocks.seconds(waited), sawDifference: sawDifference) }
       if waited > limit { return Convergence(obstacle: obstacles[0], sawDifference: sawDifference) }
+      if waited > nextNote {
+        nextNote += noteInterval
+        let areLinksWhole = try ClusterCondition(of: cluster.folder).areLinksWhole
+        let hint = areLinksWhole ? "" : "; a fault of the links is still in force, so give its step a duration"
+        notes("waiting for the cluster to be whole: \(obstacles[0])\(hint)")
+      }
       try await TaskTimer.sleep(for: .milliseconds(50))
     }
   }

@@ -217,7 +217,7 @@ struct DrillCourse: Sendable {
       steps: drill.timeline, cluster: cluster, faults: faults, isIdle: drill.isIdle, loadEnd: drill.load.duration,
       notes: notes
     ).run(from: start)
-    return try await Convergence.wait(for: cluster, ifAskedBy: drill)
+    return try await Convergence.wait(for: cluster, ifAskedBy: drill, notes)
   }
 
   private func second(_ second: SecondReport) {
