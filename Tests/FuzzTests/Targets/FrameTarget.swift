@@ -55,6 +55,7 @@ extension FuzzTarget {
     case .timed(let requests): OperationFrame.encode(timed: requests).first ?? [3, 0]
     case .timings(let timings): OperationFrame.encode(timings: timings).first ?? [4, 0]
     case .merging(let requests): OperationFrame.encode(merging: requests).first ?? [5, 0]
+    case .abandoned(let requests): OperationFrame.encode(abandoned: requests).first ?? [6, 0]
     }
   }
 
