@@ -193,6 +193,7 @@ def test_conversion_seals_old_entries(fresh: Audited, tmp_path: Path) -> None:
     for name in ("master.key", "wrong.key"):
         gantry("encryption", "new-key", str(tmp_path / name))
     fresh.text("encryption", "convert", "--master-key-file", tmp_path / "master.key")
+    fresh.text("encryption", "rotate")
     fresh.text("encryption", "rotate", "--forget")
     look(fresh)
     assert not fresh.holders("key-marker")

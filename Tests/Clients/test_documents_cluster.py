@@ -115,6 +115,7 @@ def test_conversion_and_rotation_reach_every_copy(start, tmp_path):
     assert not any(readable())
 
     os.rename("cold", "unmounted")
+    report(cluster, "encryption", "rotate")
     refused = attempt(cluster, "encryption", "rotate", "--forget")
     assert refused.returncode == 1 and "documents were written to a folder" in refused.stderr
     os.rename("unmounted", "cold")
@@ -207,8 +208,9 @@ def test_tiers_and_archive_in_an_engine(start, tmp_path):
         fill(s3_client(endpoint(cluster)))
         gantry("encryption", "new-key", "master.key")
         report(cluster, "encryption", "convert", "--master-key-file", "master.key")
+        report(cluster, "encryption", "rotate")
         report(cluster, "encryption", "rotate", "--forget")
-        cluster.command("down", "--wipe")
+        assert {"archive", "documents"} <= {place["store"] for place in cluster.command("down", "--wipe")["remains"]}
         for key, body in contents(engine, bucket).items():
             assert SECRET not in body
             if key.startswith("tiers/"):

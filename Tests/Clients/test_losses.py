@@ -1,6 +1,7 @@
 """Commands say what they would destroy, and spare what the user did not name."""
 
 import json
+import shlex
 import shutil
 import signal
 import subprocess
@@ -236,9 +237,11 @@ def test_a_master_key_stays_while_something_may_need_it(site):
     site.put()
     site.run("backup", "create", "--table", "people")
     site.run("cluster", "down")
+    first = site.key.read_text()
+    site.key.write_text("cd" * 32 + "\n" + first)
     key, node = site.key.read_text(), site.data / "n1/data"
     forget = ["encryption", "rotate", "--forget", "--master-key-file", site.key, "--data"]
-    for disk, cause in [(archive, "not mounted"), (node, "node.keyring is missing")]:
+    for disk, cause in [(archive, "may still need that key"), (node, "node.keyring is missing")]:
         away = disk.rename(site.data.with_name("unmounted"))
         disk.mkdir()
         assert cause in refusal(*forget, site.data)
@@ -250,29 +253,50 @@ def test_a_master_key_stays_while_something_may_need_it(site):
     assert site.key.read_text() == key
 
     gantry(*map(str, [*forget, node, "--config", settings]))
-    assert key not in site.key.read_text()
+    assert site.key.read_text() == key.removesuffix(first)
     shutil.rmtree(node)
     assert [table["items"] for table in site.run("cluster", "restore", "--port", 0)["tables"]] == [1]
 
 
-def test_a_master_key_stays_while_the_archive_is_away(site):
-    def back_up():
-        site.up(1, f"encryption: {{masterKeyFile: {site.key}}}")
-        site.put()
-        site.run("backup", "create", "--table", "people")
-        site.run("cluster", "down")
-
-    back_up()
-    key, archive = site.key.read_text(), site.data / "archive.d"
+def test_the_copy_of_a_new_key_opens_the_archive_after_the_earlier_one_is_forgotten(site):
+    archive = site.data.with_name("archive")
+    site.up(1, f"encryption: {{masterKeyFile: {site.key}}}\narchive: {{folder: {archive}}}")
+    site.put()
+    site.run("backup", "create", "--table", "people")
+    site.run("cluster", "down")
     forget = ["encryption", "rotate", "--forget", "--data", site.data]
-    away = archive.rename(site.data.with_name("away"))
-    assert "moved or is not mounted" in refusal(*forget)
-    back_up()
-    assert "moved or is not mounted" in refusal(*forget)
-    assert site.key.read_text() == key
-    shutil.copytree(away, archive, dirs_exist_ok=True)
-    gantry(*map(str, forget))
-    assert key not in site.key.read_text()
+    assert "only the present key" in refusal(*forget)
+    printed = site.attempt("encryption", "rotate").stderr.split("then run: gantry ")[1]
+    safe = site.key.read_text()
+
+    (ring, *_) = archive.glob("*/keys/*.keyring")
+    closed = ring.with_name("0123456789abcdef-0123456789abcdef.keyring")
+    closed.write_bytes(ring.read_bytes()[:-1])
+    assert "would not open all of" in refusal(*forget)
+    closed.unlink()
+    assert site.key.read_text() == safe
+
+    # Earlier releases left such files.
+    (site.data / "n1/data/archive-1.mark").touch()
+    ring.with_name("archive-2.mark").touch()
+    gantry(*shlex.split(printed))
+    assert site.key.read_text().split() == safe.split()[:1]
+    shutil.rmtree(site.data)
+    restored = site.run("cluster", "restore", "--topology", site.topology, "--port", 0)
+    assert [table["items"] for table in restored["tables"]] == [1]
+
+
+def test_a_generated_key_stays_until_the_archived_users_have_the_new_one(site):
+    more = f"backup: true\nauthentication: required\narchive: {{folder: {site.data}-archive}}"
+    site.up(1, more)
+    site.run("backup", "verify")
+    site.run("cluster", "down")
+    rotate = ["encryption", "rotate", "--master-key-file", site.data / "keys.d/master.key"]
+    site.run(*rotate)
+    assert "the archived users need that key" in site.attempt(*rotate, "--forget").stderr
+    site.up(1, more)
+    site.run("backup", "verify")
+    site.run(*rotate, "--forget")
 
 
 def test_a_signal_to_a_cluster_in_the_foreground_completes_its_archive(site):
@@ -294,12 +318,19 @@ def test_a_signal_to_a_cluster_in_the_foreground_completes_its_archive(site):
     assert [table["items"] for table in site.run("cluster", "restore", "--port", 0)["tables"]] == [5]
 
 
-def test_a_wipe_keeps_the_keys_of_an_archive_that_it_leaves(site):
+def test_a_wipe_names_what_remains_and_keeps_the_keys_of_its_archive(site):
     site.up(1, f"encryption: generated\nauthentication: required\narchive: {{folder: {site.data}-archive}}")
     site.run("users", "create", "nurse")
     site.run("backup", "create", "--table", "people")
-    site.run("cluster", "down", "--wipe")
-    (kept,) = site.data.iterdir()
+    export = site.data / "buckets.d/exports/people.json"
+    export.parent.mkdir(parents=True)
+    export.touch()
+    assert f"would leave {site.data}/buckets.d" in site.attempt("cluster", "down", "--wipe", "--dry-run").stderr
+    remains = site.run("cluster", "down", "--wipe")["remains"]
+    (kept,) = site.data.glob("keys.kept-*")
+    assert {place["store"]: place["path"] for place in remains} == {
+        "archive": f"{site.data}-archive/us-east-1", "exports": f"{site.data}/buckets.d", "keys": str(kept),
+    }
     kept.rename(site.data / "keys.d")
     restored = site.run("cluster", "restore", "--topology", site.topology, "--port", 0)
     assert [table["status"] for table in restored["tables"]] == ["restored"] and restored["users"] == ["user/nurse"]

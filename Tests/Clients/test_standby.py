@@ -1,11 +1,16 @@
 """The standby of a cluster's own PostgreSQL, with failovers by hand."""
 
+import configparser
+import re
+import shlex
 from pathlib import Path
 
+import boto3
 import pytest
+import yaml
 
 from clusters import BINARY
-from test_tls import MIRROR, SMALL, Cluster, run, started
+from test_tls import MIRROR, SMALL, TLS, Cluster, run, started
 from waiting import until
 
 
@@ -38,6 +43,8 @@ def test_a_standby_is_added_and_failovers_leave_one_primary(tmp_path: Path) -> N
         assert "data.former" in cluster.do("cluster start postgres")
         assert roles(cluster) == ["follows", "writes"]
         mirror(cluster, "rejoined", "postgres")
+        (printed,) = re.findall(r"psql .*", cluster.report)
+        assert run(*shlex.split(printed), "-XAtc", "select pg_is_in_recovery()").stdout == "f\n"
 
         # Both mirrors get the same newest time, as they have when the next steps take less than a second.
         tie: str = """insert into gantry_shards (table_name, stream, shard, is_finished, caught_up_at)
@@ -76,3 +83,22 @@ def test_the_standby_of_a_copy_follows_the_copy(tmp_path: Path) -> None:
         assert run("cp", "-a", tmp_path / marker, copy / marker).returncode == 0
         with started(copy, SMALL + MIRROR) as second:
             mirror(second, "copied", "standby")
+
+
+def test_the_printed_rebind_checks_the_table_under_tls_and_authentication(tmp_path: Path) -> None:
+    topology: str = SMALL + MIRROR.replace(", standby: standby", "") + TLS + "authentication: required\n"
+    with started(tmp_path, topology) as cluster:
+        keys = configparser.ConfigParser()
+        keys.read(cluster.data / "keys.d/administrator.credentials")
+        session = boto3.Session(**keys["default"], region_name="us-east-1")
+        client = session.client("dynamodb", endpoint_url=cluster.endpoint, verify=cluster.bundle)
+        client.put_item(TableName="notes", Item={"id": {"S": "earlier"}})
+        until(lambda: cluster.sql("select 1 from gantry_mirror").stdout)
+        client.delete_table(TableName="notes")
+        client.get_waiter("table_not_exists").wait(TableName="notes", WaiterConfig={"Delay": 1})
+        client.create_table(**yaml.safe_load(MIRROR)["tables"][0])
+        cluster.do("cluster down")
+        advice: str = run(BINARY, "cluster", "up", "--port=0", "--detach", "--data", cluster.data).stderr
+        (rebind,) = re.findall(r"gantry (sink rebind .*)", advice)
+        assert "with an empty table" in run(BINARY, *shlex.split(rebind)).stderr
+        assert run(BINARY, *shlex.split(rebind), "--allow-empty").returncode == 0

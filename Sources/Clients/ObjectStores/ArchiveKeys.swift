@@ -45,12 +45,12 @@ final class ArchiveKeys: Sendable {
 
   private let store: any ObjectStore
   private let source: MasterKeySource
-  /// The data directory that keeps the ``ArchiveMarks``.
-  private let witness: String?
+  /// Keeps the ``TierMarks``.
+  private let marksFolder: String?
   private let state: Mutex<State> = Mutex(State())
 
-  init(in store: any ObjectStore, master: MasterKeySource, witness: String? = nil) {
-    self.witness = witness
+  init(in store: any ObjectStore, master: MasterKeySource, marksFolder: String? = nil) {
+    self.marksFolder = marksFolder
     self.store = store
     source = master
   }
@@ -74,8 +74,8 @@ final class ArchiveKeys: Sendable {
     let isStored = expected.map { (try? store.get($0.name)) == $0.bytes } ?? false
     try state.withLock { (state: inout State) throws(ObjectStoreError) in
       if !isStored || state.keyFileTag != keyFileTag { try publish(&state, creating: true) }
-      // A node with a full disk must still make backups. The next put tries again.
-      if let witness, !state.isMarked { state.isMarked = (try? ArchiveMarks.note(store, in: witness)) != nil }
+      // A full disk must not stop writes to a tier elsewhere. The next put tries again.
+      if let marksFolder, !state.isMarked { state.isMarked = (try? TierMarks.note(store, in: marksFolder)) != nil }
     }
   }
 
@@ -96,6 +96,16 @@ final class ArchiveKeys: Sendable {
     for copy in try publish(&state, creating: false) where isForgotten(copy.fingerprint) {
       if let kept = state.published[copy.id], kept.fingerprint != copy.fingerprint { try store.delete(copy.name) }
     }
+  }
+
+  /// Throws unless each ring has a copy that opens. Writes nothing.
+  func check(withFirstKeyAlone: Bool) throws(ObjectStoreError) {
+    var state = State()
+    let stored = try copies()
+    let all = try master()
+    let failures = Self.open(stored, with: withFirstKeyAlone ? all.first : all, into: &state)
+    let closed = failures.filter { state.rings[$0.key] == nil }
+    if let failure = closed.min(by: { $0.key < $1.key }) { throw failure.value }
   }
 
   /// Stores all known rings under the current master key, and returns the store's copies.
@@ -197,4 +207,10 @@ public func rewrapArchiveKeys(
 ) throws(ObjectStoreError) {
   guard let master: MasterKeySource = settings.encryption else { return }
   try ArchiveKeys(in: openPlace(of: settings), master: master).rewrap(removing: isForgotten)
+}
+
+/// Throws unless the archive's master keys open every key ring in it.
+package func checkArchiveKeys(_ settings: ArchiveSettings, withFirstKeyAlone: Bool) throws(ObjectStoreError) {
+  guard let master: MasterKeySource = settings.encryption else { return }
+  try ArchiveKeys(in: openPlace(of: settings), master: master).check(withFirstKeyAlone: withFirstKeyAlone)
 }

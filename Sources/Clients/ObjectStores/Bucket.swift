@@ -22,10 +22,11 @@ public func openArchive(_ settings: ArchiveSettings, laterKey: @escaping @Sendab
   SealedStore(openPlace(of: settings), master: settings.encryption, laterKey: laterKey)
 }
 
-/// The archive of a node, which keeps the ``ArchiveMarks`` of a sealed folder in its data directory.
+/// A store of documents, whose ``TierMarks`` the directory keeps. A part of a cluster's archive needs none: the cluster
+/// knows that archive by its identity.
 package func openArchive(_ settings: ArchiveSettings, notedIn directory: String) -> any ObjectStore {
-  guard case .folder = settings.place else { return openArchive(settings) }
-  return SealedStore(openPlace(of: settings), master: settings.encryption, witness: directory) { nil }
+  guard case .folder = settings.place, settings.claimant == nil else { return openArchive(settings) }
+  return SealedStore(openPlace(of: settings), master: settings.encryption, marksFolder: directory) { nil }
 }
 
 func openPlace(of settings: ArchiveSettings) -> any Bucket {

@@ -21,12 +21,12 @@ final class SealedStore: ObjectStore {
   private let laterKey: @Sendable () -> MasterKeySource?
 
   init(
-    _ store: any ObjectStore, master: MasterKeySource?, witness: String? = nil,
+    _ store: any ObjectStore, master: MasterKeySource?, marksFolder: String? = nil,
     laterKey: @escaping @Sendable () -> MasterKeySource?
   ) {
     self.laterKey = laterKey
     self.store = store
-    keys = Mutex(master.map { ArchiveKeys(in: store, master: $0, witness: witness) })
+    keys = Mutex(master.map { ArchiveKeys(in: store, master: $0, marksFolder: marksFolder) })
   }
 
   func put(_ name: String, _ bytes: [UInt8]) throws(ObjectStoreError) {

@@ -54,9 +54,11 @@ struct CopyCandidate: Sendable {
         "\(run.folder.path) belongs to a copy of \(name) between other tables; remove it, or choose another --state")
     }
     guard source.stream != nil || run.plan.haveWritesStopped || onlyCompares else {
+      let client = run.source.service.client
       throw CopyError(
         "the table \(name) has no stream; stop its writes and add --writes-stopped, or turn it on with: aws dynamodb "
-          + "update-table --table-name \(name) --stream-specification StreamEnabled=true,StreamViewType=NEW_IMAGE")
+          + "update-table --table-name \(name) --endpoint-url \(client.endpoints[0]) --region \(client.region) "
+          + "--stream-specification StreamEnabled=true,StreamViewType=NEW_IMAGE")
     }
     guard let existing else {
       if onlyCompares { throw CopyError("the target has no table \(targetName)") }

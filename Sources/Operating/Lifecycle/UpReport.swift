@@ -47,7 +47,10 @@ public struct UpReport: Sendable {
     let process = description.processes.first { $0.role == .sink }
     guard let process, let url = process.postgres, let sink = topology.sink else { return nil }
     let own = description.regions.first?.failover
-    return Mirror(table: sink.table, url: url, sink: process.name, readURL: own?.writeURL == url ? own?.readURL : nil)
+    // Without it psql takes the first server, which may have become the standby.
+    let choice = sink.postgres == nil && topology.postgres?.standby != nil ? "&target_session_attrs=read-write" : ""
+    return Mirror(
+      table: sink.table, url: url + choice, sink: process.name, readURL: own?.writeURL == url ? own?.readURL : nil)
   }
 
   /// - Parameters:
@@ -174,7 +177,7 @@ public struct UpReport: Sendable {
   private func tableLines(status: String) -> String {
     guard let table = topology.tables.first else { return "\nTo look at it:  \(status)\n" }
     return "\nTo look at it:\n  \(status)\n  aws dynamodb scan --table-name \(table.name) --max-items 5\n"
-      + (mirror.map { "  psql '\($0.url)'\n" } ?? "")
+      + (mirror.map { "  psql \(ShellWord.quoted($0.url))\n" } ?? "")
   }
 
   private func tryLines(node: String, command: String, dataFlag: String) -> String {

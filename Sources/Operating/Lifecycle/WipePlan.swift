@@ -8,6 +8,8 @@ package import Topology
 
 /// What `gantry cluster down --wipe` removes.
 package struct WipePlan {
+  static let keptKeysPrefix = "keys.kept-"
+
   private let folder: DataFolder
   private let keys: KeyFolder
   /// Where the keys go if an archive outlives the folder. Its items and users cannot be read without them.
@@ -16,7 +18,7 @@ package struct WipePlan {
   package init(_ folder: DataFolder) {
     (self.folder, keys) = (folder, KeyFolder(of: folder))
     let areNeeded = keys.belongsToCluster && !folder.archives.allSatisfy(folder.holds)
-    keptKeysPath = areNeeded ? "\(folder.path)/keys.kept-\(BackupTime.now.milliseconds)" : nil
+    keptKeysPath = areNeeded ? "\(folder.path)/\(Self.keptKeysPrefix)\(BackupTime.now.milliseconds)" : nil
   }
 
   package var losses: [Loss] {

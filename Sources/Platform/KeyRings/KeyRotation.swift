@@ -5,8 +5,8 @@ internal import System
 
 /// Replaces the master key of all key rings under a folder.
 ///
-/// The new key is durable before any ring needs it, and earlier keys go only after the last ring. So every ring can be
-/// opened wherever a rotation stops.
+/// The new key is durable before any ring needs it, and the earlier keys stay. So every ring can be opened wherever
+/// a rotation stops.
 public struct KeyRotation: Sendable {
   private static let depthMax: Int = 4
 
@@ -16,12 +16,10 @@ public struct KeyRotation: Sendable {
   /// The rings of other master keys, which were left alone.
   public let skipped: [String]
 
-  /// - Parameters:
-  ///   - addsKey: first put a new key into the source, if it is a file.
-  ///   - forgets: at the end remove the earlier keys from the source, if it is a file.
-  public static func run(
-    under folder: String, source: MasterKeySource, addsKey: Bool, forgets: Bool
-  ) throws(KeyRingError) -> KeyRotation {
+  /// - Parameter addsKey: first put a new key into the source, if it is a file.
+  public static func run(under folder: String, source: MasterKeySource, addsKey: Bool) throws(KeyRingError)
+    -> KeyRotation
+  {
     var rotation: KeyRotation = try KeyRotation(folder, MasterKeys(source))
     guard !rotation.rings.isEmpty else {
       throw KeyRingError("\(source) opens no key ring under \(folder): see `gantry encryption status`")
@@ -31,7 +29,6 @@ public struct KeyRotation: Sendable {
       rotation = try KeyRotation(folder, MasterKeys(source))
     }
     for ring: String in rotation.rings { try KeyRing.rewrap(ring, with: rotation.master) }
-    if forgets, case .file(let path) = source { try rotation.master.removeEarlierKeys(fromFile: path) }
     return rotation
   }
 

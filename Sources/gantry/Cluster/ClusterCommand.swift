@@ -1,5 +1,6 @@
 internal import Admin
 internal import ArgumentParser
+internal import Items
 internal import Lifecycle
 internal import OS
 internal import Topology
@@ -132,7 +133,8 @@ struct DownCommand: AsyncParsableCommand {
         gantry cluster down --wipe --dry-run
       """)
 
-  @Flag(help: "Also remove the cluster's data, documents, logs and default archive.") var wipe = false
+  @Flag(help: "Also remove the cluster's data, documents, logs and default archive. Names all that remains.") var wipe =
+    false
   @OptionGroup var loss: LossOptions
   @OptionGroup var options: RunningClusterOptions
 
@@ -142,6 +144,10 @@ struct DownCommand: AsyncParsableCommand {
     let removed = DataFolder(removed: options.data)
     let folder = try removed ?? options.folder()
     let plan = wipe && removed == nil ? WipePlan(folder) : nil
+    let remains = plan == nil ? nil : WipeRemains(folder)
+    for place in remains?.foreseen ?? [] where loss.dryRun {
+      Terminal.note("would leave \(place.path): \(place.holds)")
+    }
     try loss.approve(plan?.losses ?? [], asJSON: options.json)
     let archiving = FinalArchiving(folder) { Terminal.note($0) }
     let keepsArchive = removed == nil && !(wipe && folder.archives.allSatisfy(folder.holds))
@@ -149,12 +155,19 @@ struct DownCommand: AsyncParsableCommand {
     let didRun = try (folder.isPassing && folder.isLocked() ? nil : plan)?.run() ?? ClusterDown(folder).stop()
     // Processes of a folder that is gone can be stopped; without any there is nothing that could be meant.
     if removed != nil, !didRun { _ = try options.folder() }
-    if options.json {
-      let archive = isArchived.map { #","archiveComplete":\#($0)"# } ?? ""
-      Terminal.print(#"{"stopped":\#(didRun),"wiped":\#(wipe)\#(archive)}"#)
-    } else {
-      let state = didRun ? "stopped" : "nothing was running"
-      Terminal.print("\(folder.path): \(state)\(wipe ? ", data removed" : "")")
+    let left = remains?.found
+    guard options.json else {
+      Terminal.print("\(folder.path): \(didRun ? "stopped" : "nothing was running")\(wipe ? ", data removed" : "")")
+      for place in left ?? [] { Terminal.print("remains in \(place.path): \(place.holds)") }
+      return
     }
+    let places = left?.map { place in
+      JSONValue(fields: ["store": .text(place.store), "path": .text(place.path), "holds": .text(place.holds)])
+    }
+    let report = JSONValue(fields: [
+      "stopped": .bool(didRun), "wiped": .bool(wipe), "archiveComplete": isArchived.map { JSONValue.bool($0) },
+      "remains": places.map { JSONValue.array($0) },
+    ])
+    Terminal.print(report.compact)
   }
 }

@@ -29,7 +29,7 @@ struct DocumentKeys {
         return "the documents in \(store) may still need that key, and cannot be read (\(error)). Repair that"
       }
     }
-    let marks = try ArchiveMarks.missing(from: sealed, notedIn: services.compactMap(\.marksFolder))
+    let marks = try TierMarks.missing(from: sealed, notedIn: services.compactMap(\.marksFolder))
     guard marks.isEmpty else {
       return "documents were written to a folder that was moved or is not mounted. If you have given it up, delete "
         + "\(marks.joined(separator: ", ")). Otherwise put it back"

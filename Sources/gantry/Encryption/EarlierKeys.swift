@@ -11,12 +11,10 @@ internal import Topology
 
 /// Finds out whether something may still need the earlier master keys after a rotation.
 ///
-/// A rotation wraps only the key rings that it finds. A disk that is not mounted looks like an empty folder, so an empty
-/// folder proves nothing.
+/// A rotation wraps only the key rings that it finds, so each place must be there and must be the right one.
 struct EarlierKeys {
   static let packagedSettings = ["/etc/gantry/node.yaml", "/etc/gantry/coordinator.yaml"]
 
-  /// The sealed archives.
   private(set) var archives: [ArchiveSettings]
   private(set) var documents: DocumentKeys
   /// The key rings that the settings expect.
@@ -33,7 +31,6 @@ struct EarlierKeys {
     documents.services += paths.compactMap { try? DocumentSettings(path: $0) }
     hasSettings = folder.hasNodeSettings || !others.isEmpty
     for path in others { try read(path) }
-    archives.removeAll { $0.encryption == nil }
   }
 
   private mutating func read(_ path: String) throws {
@@ -47,17 +44,20 @@ struct EarlierKeys {
     }
     let node = try NodeSettings.load(path: path, insecureListen: true, enableFaults: true)
     if node.encryption != nil { rings.append("\(node.data)/\(MasterKeySource.nodeRing)") }
-    guard var archive = node.archive else { return }
+    guard var archive = node.claimedArchive(settingsPath: path) else { return }
     archive.encryption = archive.encryption ?? node.encryption
     archives.append(archive)
   }
 
-  func losses(of fingerprints: [String]) throws -> [Loss] {
-    guard !fingerprints.isEmpty else { return [] }
-    let what = "the master key\(fingerprints.count > 1 ? "s" : "") \(fingerprints.joined(separator: ", "))"
-    let obstacle = try ringObstacle(fingerprints) ?? archiveObstacle() ?? markObstacle() ?? documents.obstacle()
-    let cause = obstacle ?? usersObstacle(fingerprints)
-    return [Loss(.forget, what, cause.map { .lastCopy(advice: "\($0), or leave out --forget") } ?? .named)]
+  /// The loss of all keys but the first.
+  ///
+  /// - Parameter stores: the sealed archives and tiers.
+  func loss(of master: MasterKeys, stores: [ArchiveSettings]) throws -> Loss {
+    let earlier = Array(master.fingerprints.dropFirst())
+    let what = "the master key\(earlier.count > 1 ? "s" : "") \(earlier.joined(separator: ", "))"
+    let missing = try ringObstacle(earlier) ?? archiveObstacle(master) ?? documents.obstacle()
+    let obstacle = missing ?? Self.closedRing(in: stores)
+    return Loss(.forget, what, obstacle.map { .lastCopy(advice: "\($0), or leave out --forget") } ?? .named)
   }
 
   private func ringObstacle(_ fingerprints: [String]) throws -> String? {
@@ -67,54 +67,56 @@ struct EarlierKeys {
         return "\(ring) is missing, and may still need that key. Mount its disk or start its process"
       }
       if try !reached.contains(Files.resolved(ring)), try fingerprints.contains(KeyRing.masterFingerprint(of: ring)) {
-        return "\(ring) needs that key, and lies outside --data. Rotate its folder first and add --no-new-key here"
+        return "\(ring) needs that key, and lies outside --data. First run `gantry encryption rotate --no-new-key` "
+          + "with its folder as --data"
       }
     }
     return nil
   }
 
-  private func archiveObstacle() -> String? {
+  private func archiveObstacle(_ master: MasterKeys) -> String? {
     guard hasSettings else {
       return "\(folder.path) does not say where the archive is. Name the settings of this host with --config"
     }
-    var empty: [ArchiveSettings] = []
     for archive in archives {
       do {
-        if try openArchive(archive).list(prefix: "", after: nil, limit: 1).isEmpty { empty.append(archive) }
+        let isRemembered = try ArchiveOwnership(archive)?.confirmIdentity() ?? false
+        if !isRemembered, mayBeUnmounted(archive) {
+          return "the archive \(archive) is empty, as if its disk were not mounted. Mount it, or make a first backup"
+        }
+        if let need = try ArchivedUsers.need(ofEarlier: master, in: archive) { return advice(for: need, in: archive) }
       } catch {
-        return "the archive \(archive) may still need that key, and cannot be read (\(error)). Repair that"
+        return "the archive \(archive) may still need that key (\(error)). Repair that"
       }
     }
-    return empty.first { !isUnused($0, beside: archives.filter { !empty.contains($0) }) }.map {
-      "the archive \($0) is empty, as if its disk were not mounted. Mount it, or make a first backup"
+    return nil
+  }
+
+  /// For an archive without a remembered identity. The regions of a local cluster share the folder above theirs.
+  private func mayBeUnmounted(_ archive: ArchiveSettings) -> Bool {
+    guard archive.encryption != nil, case .folder(let path) = archive.place else { return false }
+    if folder.holds(archive), !Files.exists(folder.archivePath) { return false }
+    let parent = path.split(separator: "/").dropLast().map { "/\($0)" }.joined()
+    return Files.names(in: folder.hasNodeSettings ? parent : path).isEmpty
+  }
+
+  private func advice(for need: ArchivedUsers.Need, in archive: ArchiveSettings) -> String {
+    switch need {
+    case .newestRecord:
+      return "the archived users need that key. While the cluster is up, first run "
+        + "`gantry backup verify --data \(ShellWord.quoted(folder.path))`"
+    case .earlierRecord(let pattern):
+      return "the archived users of an earlier cluster need that key. If no restore will go back to that cluster, "
+        + "delete \(pattern) in \(archive)"
     }
   }
 
-  /// An unencrypted archive has the users' ring under the generated key. Only the running cluster replaces it there.
-  private func usersObstacle(_ fingerprints: [String]) -> String? {
-    guard folder.backsUp, archives.isEmpty, let master = try? MasterKeys(.file(KeyFolder(of: folder).masterPath))
-    else { return nil }
-    let isReplaced = folder.archives.allSatisfy { (try? ClusterBackup.usersRing(in: $0) { master.first }) != nil }
-    if isReplaced, !fingerprints.contains(master.fingerprints[0]) { return nil }
-    return "the archived users need that key. Rotate without --forget, run `gantry backup verify` while the cluster "
-      + "is up, and then add --no-new-key here"
-  }
-
-  private func markObstacle() throws -> String? {
-    let end = "/\(MasterKeySource.nodeRing)"
-    let directories = rings.filter { $0.hasSuffix(end) }.map { String($0.dropLast(end.count)) }
-    let marks = try ArchiveMarks.missing(from: archives, notedIn: directories)
-    guard !marks.isEmpty else { return nil }
-    return "the nodes wrote to an archive that was moved or is not mounted. If you have given it up, delete "
-      + "\(marks.joined(separator: ", ")). Otherwise put it back"
-  }
-
-  /// Whether an archive without objects is really empty.
-  private func isUnused(_ archive: ArchiveSettings, beside used: [ArchiveSettings]) -> Bool {
-    guard case .folder(let path) = archive.place else { return true }
-    func parent(_ path: String) -> [Substring] { path.split(separator: "/").dropLast() }
-    if folder.holds(archive), !Files.exists(folder.archivePath) { return true }
-    if Files.exists("\(path)/keys") { return true }
-    return !Files.exists(path) && used.contains { parent($0.description) == parent(path) }
+  private static func closedRing(in stores: [ArchiveSettings]) -> String? {
+    for store in stores {
+      do { try checkArchiveKeys(store, withFirstKeyAlone: false) } catch {
+        return "the remaining key would not open all of \(store) (\(error)). Repair that"
+      }
+    }
+    return nil
   }
 }

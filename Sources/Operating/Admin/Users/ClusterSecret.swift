@@ -42,9 +42,10 @@ public enum ClusterSecret: String, Sendable, CaseIterable {
       guard folder.nodesMasterKey == .file(keys.masterPath) else {
         throw CommandError("a drill replaces only a generated master key: yours may protect other data")
       }
+      let rotation = try KeyRotation.run(under: folder.path, source: .file(keys.masterPath), addsKey: true)
       // The key ring of an archive elsewhere still needs the earlier key.
-      let forgets = forgets && folder.archives.allSatisfy(folder.holds)
-      _ = try KeyRotation.run(under: folder.path, source: .file(keys.masterPath), addsKey: true, forgets: forgets)
+      guard forgets, folder.archives.allSatisfy(folder.holds) else { return }
+      try rotation.master.removeEarlierKeys(fromFile: keys.masterPath)
     }
   }
 }

@@ -24,7 +24,7 @@ public struct Psql: Sendable {
   }
 
   /// The command that a person would type, without the statement.
-  public var command: String { "psql '\(connection.withoutPassword)'" }
+  public var command: String { "psql \(ShellWord.quoted(connection.withoutPassword))" }
 
   /// What it prints for a query: the first rows, lines cut to a terminal's width, and how many rows there are.
   public func show(_ query: String) throws(CommandError) -> String {

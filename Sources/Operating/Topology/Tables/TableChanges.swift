@@ -161,7 +161,7 @@ package struct TableChanges: Equatable, Sendable {
   /// A stream that is there may have readers that are not at its end.
   private mutating func changeStream() {
     guard isChanged(\.streamView) else { return }
-    let command = "aws dynamodb update-table --table-name \(wanted.name) --stream-specification"
+    let command = "aws dynamodb update-table --table-name \(wanted.name) --endpoint-url ENDPOINT --stream-specification"
     switch (actual.streamView, wanted.streamView) {
     case (nil, let view?):
       update("switching its stream on", [("StreamSpecification", TopologyTable.stream(view))])

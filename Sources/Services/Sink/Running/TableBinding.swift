@@ -1,4 +1,4 @@
-internal import Client
+package import Client
 internal import Items
 public import PostgreSQL
 internal import Streams
@@ -49,6 +49,13 @@ public enum TableBinding {
     return try await HTTPStreams.during(endpoint: endpoint, region: region) { api in
       try await wouldEmpty(api.describe(table: table).shape, api, session)
     }
+  }
+
+  package static func wouldEmpty(_ table: String, _ target: PostgresTarget, client: DynamoClient) async throws -> Bool {
+    let session = Session(target)
+    defer { session.end() }
+    let api = HTTPStreams(client: client)
+    return try await wouldEmpty(api.describe(table: table).shape, api, session)
   }
 
   /// A service may write its own items into a new table at once. So only mapped items count, if the mirror has any.
