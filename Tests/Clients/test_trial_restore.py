@@ -120,6 +120,7 @@ def test_a_trial_takes_the_default_archive_and_generated_keys_from_the_real_fold
     assert "--from" in refused(trial, *TRIAL, "--topology", real.folder / "topology.yaml") and not trial.data.exists()
     assert "user/nurse" in trial.run(*TRIAL, "--from", real.data)["users"]
     assert psql(mirror(trial), "DELETE FROM paid RETURNING bill") == "7\n"
+    trial.run("encryption", "rotate")
     trial.run("encryption", "rotate", "--forget")
     trial.run("cluster", "down")
     trial.run("cluster", "up", "--detach")

@@ -80,6 +80,7 @@ def test_keys_and_the_trail_outlive_the_machine(machine):
     put(client, create(client, "charts"), "Lovelace")
     client.get_item(TableName="charts", Key=item("Lovelace"))
     machine.run("backup", "verify")
+    machine.run("encryption", "rotate")
     machine.run("encryption", "rotate", "--forget")
     machine.lose()
     assert not files_with(machine.archive, "Lovelace", administrator.secret_key, "PRIVATE KEY")

@@ -1,4 +1,4 @@
-"""Every store gets writes, between losses and restores in a random order. A model says what must survive.
+"""Every store gets writes, between losses, slips and restores in a random order. A model says what must survive.
 
 GANTRY_SYSTEM_SEEDS chooses other seeds, such as 7,12 or 1..50. A seed fixes protections and events, but not their timing.
 """

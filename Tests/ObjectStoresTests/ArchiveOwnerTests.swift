@@ -17,6 +17,35 @@ import Testing
     return plain.claimed(by: ArchiveClaimant(cluster: cluster, nodes: nodes, settingsPath: nil))
   }
 
+  /// As a node on several hosts sees it.
+  private func archive(ofNode name: String) throws -> ArchiveSettings {
+    var settings = archive(of: "new")
+    let data = "\(scratch.path)/\(name)"
+    try FileManager.default.createDirectory(atPath: data, withIntermediateDirectories: true)
+    settings.claimant?.nodeData = data
+    return settings
+  }
+
+  @Test func aMissingArchiveNeverLooksEmptyAndOneAdoptionReachesAllNodes() throws {
+    let coordinator = openArchive(archive(of: "new"))
+    #expect(failure { try coordinator.put("a", []) }?.kind == .unavailable)
+    let nodes = [try archive(ofNode: "n1"), try archive(ofNode: "n2")]
+    for (number, node) in nodes.enumerated() { try openArchive(node).put("\(number)", []) }
+    try FileManager.default.moveItem(atPath: "\(plain)", toPath: "\(plain).old")
+    let second = openArchive(nodes[1])
+    #expect(failure { try second.put("a", []) }?.kind == .unavailable)
+    #expect(failure { _ = try second.get("0") }?.kind == .unavailable)
+    #expect(failure { _ = try second.list(prefix: "", after: nil, limit: 1) }?.kind == .unavailable)
+    #expect(!FileManager.default.fileExists(atPath: "\(plain)"))
+
+    try ArchiveOwnership(nodes[0])?.adopt()
+    try second.put("a", [])
+    #expect(failure { _ = try second.get("0") }?.kind == .notFound)
+    try FileManager.default.removeItem(atPath: "\(plain)")
+    try FileManager.default.moveItem(atPath: "\(plain).old", toPath: "\(plain)")
+    #expect(failure { try second.put("b", []) }?.description.contains("another archive") == true)
+  }
+
   private func beatElsewhere(_ state: OwnerRecord.State) throws {
     let log = OwnerLog(of: plain)
     let record = OwnerRecord(state: state, cluster: "old", machine: .init(name: "far"), nodes: ["old:1"])

@@ -14,13 +14,15 @@ struct ArchiveCheck {
   let topology: Topology
   let recovery: TableRecovery
   let read: ClusterRestore.ArchiveReader
+  /// The archive may still have users, the audit trail and PostgreSQL.
+  let hadNoTables: Bool
 
   /// Returns the archived tables that will not come back.
   func run(_ scope: RestoreScope) throws(CommandError) -> [Loss] {
     var copies: [ArchivedCopy] = []
     var empty: [(region: String, archive: ArchiveSettings)] = []
     for region in scope.renewed.map(\.name) {
-      guard let archive = topology.archive(of: region, in: folder) else {
+      guard let archive = topology.archive(of: region, in: folder)?.claimed(by: nil) else {
         throw CommandError("\(region) has `archive: off`, so there is nothing to restore from; \(Self.advice)")
       }
       if folder.isTrial, archive.origin == nil {
@@ -31,7 +33,7 @@ struct ArchiveCheck {
       }
       if copies.last?.region != region { empty.append((region, archive)) }
     }
-    if copies.isEmpty, scope.isWhole {
+    if copies.isEmpty, scope.isWhole, !hadNoTables {
       let places = empty.map { ($0.archive.origin ?? $0.archive).description }.joined(separator: ", ")
       throw CommandError("there is no archive with an intact table in \(places); \(Self.advice)")
     }

@@ -37,6 +37,13 @@ package struct ClusterDocuments: Sendable {
         + "gantry documents repair --data \(ShellWord.quoted(folder.path))")
   }
 
+  /// Copies all documents into an archive that the cluster has adopted.
+  package func refillArchive() async throws {
+    guard let archive = try settings.archive else { return }
+    if case .folder(let path) = archive.place { try Files.makeFolder(path) }
+    try await repair()
+  }
+
   /// Restarts the service with the master key, and seals what it has stored. Can be repeated.
   package func encrypt(with source: MasterKeySource) async throws {
     if try settings.encryption == nil, let text = Files.text(settingsPath) {

@@ -27,8 +27,11 @@ package struct ClusterRestore: Sendable {
   package var flags = EmulationFlags()
   /// Nodes that still hold data start empty. Their folders are renamed, not removed.
   package var discardsNodes: Bool = false
-  /// Whether the archive may be taken from a cluster that still lives.
-  package var takesOver = false
+  package var waivers = ArchiveAdmission.Waivers()
+  /// Keeps messages away from the charts that ``repeatErasures`` is about to remove.
+  package var closeErasedCharts: @Sendable () async throws -> Void = {}
+  /// Erases again the patients that the restored stores have brought back. Nil if none was ever erased.
+  package var repeatErasures: @Sendable () async -> StoreOutcome? = { nil }
   /// Empty: those that are lost.
   package var regions: [String] = []
   /// False: the cluster ends with this process.
@@ -56,6 +59,7 @@ package struct ClusterRestore: Sendable {
     try topology.checkServicePrograms()
     let plan = try await RestorePlan(self, topology)
     try approve(plan.losses)
+    await flushPostgres(plan)
     try await BackgroundThread.run { try plan.owners.take(keepsID: !plan.isNew) }
     let stores = try await begin(plan)
     let up = ClusterUp(folder, topology, progress: progress)
@@ -66,14 +70,29 @@ package struct ClusterRestore: Sendable {
     if !missing.names.isEmpty {
       report.lack(missing.names, advice: missing.advice, catalogue: plan.topology.documents?.table)
     }
+    report.hadNoTables = plan.hadNoTables
+    report.stores += plan.triggers.outcomes(hasNewTables: report.hasNewTables, restoredTimeMs: report.streamStartMs)
     report.isTrial = folder.isTrial
     report.endpoint = try ClusterDescription.load(folder)?.regions.first?.endpoint
     // A table of the topology that failed must not be made anew: its empty archive would be the newest.
     if report.tableFailure == nil { try await finish(plan, up, wasHeldUp: wasHeldUp, &report) }
-    if recovery.time != nil, report.allStores.first?.status == .kept {
-      report.warn("--time has changed no table, because all exist. To take them back in time, add --discard-nodes.")
-    }
     return report
+  }
+
+  /// The log up to `--time` may still wait in the running server. If this fails, the report shows where the log ends.
+  private func flushPostgres(_ plan: RestorePlan) async {
+    guard plan.postgres.goesBack, folder.isLocked() else { return }
+    do { try await BackgroundThread.run { try PostgresBackup(folder).flush(patienceSeconds: 60) } } catch {
+      progress("warning: \(error)")
+    }
+  }
+
+  /// A full disk must not hold up a restore. It then takes no half-restored tables either.
+  private func note(_ step: UnfinishedRestore.Step, of plan: RestorePlan) async {
+    let restore = UnfinishedRestore(step: step, timeMs: plan.recovery.time?.milliseconds)
+    do { try await BackgroundThread.run { try restore.note(for: plan.names, plan.topology, in: folder) } } catch {
+      progress("warning: the archive cannot remember this restore: \(error)")
+    }
   }
 
   /// Restores the stores that are files, and starts the processes on them.
@@ -81,12 +100,16 @@ package struct ClusterRestore: Sendable {
     var stores: [StoreOutcome] = []
     if plan.isNew {
       if plan.keepsRunning { try await stopRegions(plan.scope) } else { try await stopCluster(plan.scope) }
-      stores = try await renewFolder(plan.topology, plan.scope)
+      await note(.emptying, of: plan)
+      stores = try await renewFolder(plan)
+    } else if plan.postgres.isNeeded {
+      await note(.filling, of: plan)
     }
     if let outcome = try await PostgresRecovery(folder, progress: progress).run(plan.postgres) {
       stores.append(outcome)
     }
     if !plan.keepsRunning {
+      try plan.admission.applyWaivers()
       try start(plan.topology, isNew: plan.isNew && plan.scope.isWhole)
     } else if plan.isNew {
       try restart(plan.scope)
@@ -107,6 +130,7 @@ package struct ClusterRestore: Sendable {
       if plan.scope.isWhole { _ = try await up.enrol() } else { try await awaitUsers(clients) }
       // Restored tables must get no sample data, also if this command is interrupted.
       try up.tell(.loaded)
+      await note(.filling, of: plan)
       if staysUp { try up.tell(.completed) }
     }
     let report = try await plan.recovery.run(clients)
@@ -121,6 +145,8 @@ package struct ClusterRestore: Sendable {
   private func finish(_ plan: RestorePlan, _ up: ClusterUp, wasHeldUp: Bool, _ report: inout RecoveryReport)
     async throws
   {
+    // If this fails, so does the erasure below, which says why.
+    try? await closeErasedCharts()
     let database = report.stores.first { $0.store == "postgres" }
     if plan.isNew && plan.hasServices || database?.status == .restored {
       let mirror = MirrorRestore(folder: folder, topology: plan.topology, progress: progress)
@@ -130,6 +156,11 @@ package struct ClusterRestore: Sendable {
       report.warning = await complete(up)
     } else if !plan.isNew {
       report.warning = try unboundSink(up).map(Self.rebindWarning)
+    }
+    let erasures = await repeatErasures()
+    report.stores += erasures.map { [$0] } ?? []
+    if erasures?.status != .failed {
+      try await BackgroundThread.run { try UnfinishedRestore.end(for: plan.names, plan.topology, in: folder) }
     }
     if plan.postgres.isNeeded { await PostgresRecovery(folder, progress: progress).awaitBackup() }
     await report.addCheck(of: folder)
@@ -146,10 +177,12 @@ package struct ClusterRestore: Sendable {
   }
 
   /// It reads the archive anew, because the stop may have added to it.
-  private func renewFolder(_ topology: Topology, _ scope: RestoreScope) async throws -> [StoreOutcome] {
+  private func renewFolder(_ plan: RestorePlan) async throws -> [StoreOutcome] {
+    let topology = plan.topology
+    let scope = plan.scope
     if scope.isWhole { try folder.emptyTrialArchive(of: topology) }
     let restore = try await BackgroundThread.run {
-      try FolderRestore(folder, topology, regions: scope.renewed.map(\.name), timeMs: recovery.time?.milliseconds)
+      try FolderRestore(folder, topology, regions: plan.names, timeMs: plan.recovery.time?.milliseconds)
     }
     try discard(scope)
     let shapes = try restore.writeState(claimsPorts: !folder.isTrial && publicPort != 0)

@@ -83,13 +83,12 @@ public struct ClusterUp: Sendable {
   func rebindAdvice(for sink: DescribedProcess, in description: ClusterDescription) -> String? {
     guard ChildLog.causeOfEnd(folder.logPath(of: sink.name)) == "other-table",
       description.processes.contains(where: \.role.isPostgresServer),
-      let url: String = sink.postgres, let table: String = topology.sink?.table
+      let table: String = topology.sink?.table
     else { return nil }
-    let endpoint = (description.regions.first?.endpoint).map { " --endpoint \($0)" } ?? ""
     return """
       \(sink.name) stays down: its mirror holds an earlier table named \(table). These commands fill it from the new table. \
       What was written by SQL stays, and items that only the earlier table had move to gantry_former_items:
-        gantry sink rebind --table \(table) --postgres \(ShellWord.quoted(url))\(endpoint)
+        gantry sink rebind --table \(table) --data \(ShellWord.quoted(folder.path))
         \(folder.command("start \(sink.name)"))
       """
   }

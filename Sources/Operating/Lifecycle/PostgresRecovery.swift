@@ -43,18 +43,15 @@ struct PostgresRecovery: Sendable {
   }
 
   static func losses(of restore: PostgresRestore, isAccepted: Bool) -> [Loss] {
-    let reason: Loss.Reason =
-      isAccepted
-      ? .named
-      : .lastCopy(
-        advice:
-          "to give it up, stop the cluster and move that folder away. If the nodes have started empty too, "
-          + "restore with --discard-nodes and a --time before the loss")
+    let advice =
+      restore.goesBack
+      ? "to take it back in time, add --discard-nodes"
+      : "to give it up, stop the cluster and move that folder away. If the nodes have started empty too, "
+        + "restore with --discard-nodes and a --time before the loss"
+    let state = restore.goesBack ? "with its commits after --time" : "which is older than the backup or another one"
     return restore.displacedPaths.map {
-      Loss(
-        .forget,
-        "the database in \($0), which is older than the backup or another one (it stays on disk as \($0).former)",
-        reason)
+      let what = "the database in \($0), \(state) (it stays on disk as \($0).former)"
+      return Loss(.forget, what, isAccepted ? .named : .lastCopy(advice: advice))
     }
   }
 

@@ -18,9 +18,13 @@ struct RestorePlan: Sendable {
   let owners: OwnerCheck
   let postgres: PostgresRestore
   let wasBackedUp: Bool
+  let hadNoTables: Bool
+  let admission: ArchiveAdmission
+  /// It is made before the triggers' state changes.
+  let triggers: TriggerGaps
   /// Whether the regions start with empty nodes. Otherwise they only get what they lack.
-  private(set) var isNew: Bool
-  private(set) var recovery: TableRecovery
+  let isNew: Bool
+  let recovery: TableRecovery
   private(set) var losses: [Loss]
 
   var hasServices: Bool { names.contains(topology.regions[0].name) }
@@ -34,28 +38,47 @@ struct RestorePlan: Sendable {
     self.topology = topology
     self.scope = scope
     self.names = names
-    isNew = !serves
     keepsRunning = serves || !scope.isWhole && folder.isLocked()
     if keepsRunning {
       try TopologyDrift(topology: topology, folder: folder).requireProtections(try .ofRunning(folder))
     } else {
       try folder.checkNames(for: topology)
     }
+    if !folder.isTrial { try PostgresBackup.require(for: topology, folder) }
+    let admission = ArchiveAdmission(folder, topology, restore.waivers)
+    let unfinished = try await BackgroundThread.run { try admission.admitRestore(of: names) }.compactMap(\.unfinished)
+      .first
+    self.admission = admission
+    triggers = TriggerGaps(topology, in: folder).only(in: names)
     owners = OwnerCheck(
-      folder, topology, regions: names, getsNewID: !serves && scope.isWhole, takesOver: restore.takesOver,
+      folder, topology, regions: names, getsNewID: !serves && scope.isWhole, takesOver: restore.waivers.takesOver,
       progress: restore.progress)
     losses = try await BackgroundThread.run { [owners] in try owners.losses() }
-    let omitted = try await Self.checkArchive(restore, topology, scope)
-    let timeMs = restore.recovery.time?.milliseconds
-    postgres = try await BackgroundThread.run { try PostgresRestore(folder, topology, timeMs: timeMs) }
-    wasBackedUp = try await BackgroundThread.run {
-      try FolderRestore(folder, topology, regions: names, timeMs: timeMs).wasBackedUp
+
+    let mayKeepNodes = !discards && !folder.isLocked() && scope.renewed.allSatisfy { !$0.isLost && !$0.hasLostShard }
+    let resumes = unfinished?.step == .filling && (serves || mayKeepNodes)
+    var recovery = try Self.recovery(of: restore, after: unfinished, resumes: resumes)
+    let timeMs = recovery.time?.milliseconds
+    let archived = try await BackgroundThread.run {
+      try FolderRestore(folder, topology, regions: names, timeMs: timeMs)
     }
-    recovery = restore.recovery
-    if restore.readArchive != nil { recovery.needsArchive = false }
+    wasBackedUp = archived.wasBackedUp
+    hadNoTables = archived.hadNoTables
+    if !keepsRunning {
+      try topology.requireKeptProtections(in: folder, archived: archived.protections, without: restore.waivers.names)
+    }
+    let omitted = try await Self.checkArchive(restore, topology, scope, recovery, hadNoTables: archived.hadNoTables)
+    if restore.readArchive != nil || archived.hadNoTables { recovery.needsArchive = false }
+    self.recovery = recovery
+
+    let renewsFirstRegion = !serves && !resumes && !mayKeepNodes && names.contains(topology.regions[0].name)
+    let postgres = try await BackgroundThread.run {
+      try PostgresRestore(folder, topology, timeMs: timeMs, goesBack: timeMs != nil && renewsFirstRegion)
+    }
+    self.postgres = postgres
+    if timeMs != nil, serves, !resumes, !postgres.isNeeded { throw Self.refusalOfTime }
     // The cluster cannot start without PostgreSQL's data, but its nodes need no restore.
-    let areIntact = scope.renewed.allSatisfy { !$0.isLost && !$0.hasLostShard }
-    if postgres.isNeeded, !discards, !folder.isLocked(), areIntact { isNew = false }
+    isNew = !serves && !resumes && !(postgres.isNeeded && mayKeepNodes)
     if isNew { losses += await BackgroundThread.run { scope.losses(comparing: restore.compareSources) } }
     if discards {
       losses += await Self.unsavedTables(of: folder, in: names, hasReplicas: topology.regions.count > 1) + omitted
@@ -63,12 +86,41 @@ struct RestorePlan: Sendable {
     losses += PostgresRecovery.losses(of: postgres, isAccepted: discards)
   }
 
-  private static func checkArchive(_ restore: ClusterRestore, _ topology: Topology, _ scope: RestoreScope) async throws
-    -> [Loss]
+  private static let refusalOfTime = CommandError(
+    "the cluster serves its tables, so --time would not change them; nothing was changed.\n"
+      + "  To take all stores back to that time, add --discard-nodes. Their present data stays on disk.\n"
+      + "  To get one table as it was, see: gantry backup restore --help")
+
+  /// A restore that goes on keeps its time. Otherwise its stores would show different moments.
+  private static func recovery(of restore: ClusterRestore, after unfinished: UnfinishedRestore?, resumes: Bool)
+    throws(CommandError) -> TableRecovery
   {
+    var recovery = restore.recovery
+    guard let unfinished, !restore.waivers.names.contains(ArchiveAdmission.Waivers.restore) else { return recovery }
+    let earlier = unfinished.timeMs.map { BackupTime(milliseconds: $0) }
+    if resumes {
+      guard recovery.time == nil || recovery.time == earlier else {
+        throw CommandError(
+          "a restore to another time is not finished; nothing was changed.\n"
+            + "  To finish it, leave out --time. To begin anew, add --discard-nodes.")
+      }
+      recovery = recovery.continuing(to: earlier)
+    } else if earlier != nil, recovery.time == nil {
+      throw CommandError(
+        "a restore to an earlier time is not finished, so the archive's newest tables may not fit each other; "
+          + "nothing was changed.\n  To finish it, add:\(unfinished.timeFlag)\n"
+          + "  To take the newest tables all the same, add: --without restore")
+    }
+    return recovery
+  }
+
+  private static func checkArchive(
+    _ restore: ClusterRestore, _ topology: Topology, _ scope: RestoreScope, _ recovery: TableRecovery, hadNoTables: Bool
+  ) async throws -> [Loss] {
     guard let read = restore.readArchive else { return [] }
     restore.progress("checking the archive")
-    let check = ArchiveCheck(folder: restore.folder, topology: topology, recovery: restore.recovery, read: read)
+    let check = ArchiveCheck(
+      folder: restore.folder, topology: topology, recovery: recovery, read: read, hadNoTables: hadNoTables)
     return try await BackgroundThread.run { try check.run(scope) }
   }
 

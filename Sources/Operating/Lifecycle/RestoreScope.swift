@@ -24,6 +24,7 @@ struct RestoreScope: Sendable {
   private let quorumHolders: [String]
   private let isNamed: Bool
   private let discardsNodes: Bool
+  private let salvageCommand: String
 
   /// - Parameter named: the regions of `--region`.
   init(_ folder: DataFolder, _ topology: Topology, named: [String], discardsNodes: Bool, _ read: CopiesReader?)
@@ -60,6 +61,7 @@ struct RestoreScope: Sendable {
     quorumHolders = quorumNodes.filter(folder.hasData)
     isNamed = !named.isEmpty || all.count == 1 || wasInterrupted
     self.discardsNodes = discardsNodes
+    salvageCommand = folder.command("salvage")
   }
 
   /// Blocks while it compares.
@@ -76,7 +78,7 @@ struct RestoreScope: Sendable {
     let state = comparison?.survivorsText ?? "which may be newer than the archive"
     let what = "the data of \(region.holders.joined(separator: ", ")) in \(region.name), \(state)"
     if let advice = advice(for: region, comparison) { return Loss(.forget, what, .lastCopy(advice: advice)) }
-    let other = region.isLost || region.hasLostShard ? "; `gantry cluster salvage` would use it instead" : ""
+    let other = region.isLost || region.hasLostShard ? "; `\(salvageCommand)` would use it instead" : ""
     return Loss(.forget, "\(what) (it stays on disk as data.discarded-TIME\(other))", .named)
   }
 
@@ -86,7 +88,7 @@ struct RestoreScope: Sendable {
     let flags = "--discard-nodes" + (isMeant ? "" : " --region \(region.name)")
     if let comparison { return comparison.restoreAdvice(flags) }
     if region.isLost || region.hasLostShard {
-      return "to rebuild the region from that data, run `gantry cluster salvage`. To give it up, add \(flags)"
+      return "to rebuild the region from that data, run `\(salvageCommand)`. To give it up, add \(flags)"
     }
     return "a majority of its nodes has data, so start the cluster and replace the others. If that data is damaged or "
       + "unwanted, or a restore was interrupted, use \(flags)"

@@ -23,6 +23,8 @@ package struct SourceComparison: Sendable {
   private let survivors: Surplus
   /// Global tables. The survivors may have writes of them that reached neither the archive nor another region.
   private let uncompared: [String]
+  /// What the commands in its advice need to reach the cluster, with a leading blank.
+  package var dataFlag = ""
 
   package init(archive: Surplus, survivors: Surplus, uncompared: [String]) {
     self.archive = archive
@@ -50,7 +52,7 @@ package struct SourceComparison: Sendable {
     let exception = uncompared.isEmpty ? "" : ", except for any \(unsentText)"
     let advice =
       survivors.tables.isEmpty
-      ? "the archive has all that the survivors have\(exception), so run `gantry cluster restore --discard-nodes`. "
+      ? "the archive has all that the survivors have\(exception), so run `gantry cluster restore --discard-nodes\(dataFlag)`. "
         + "To salvage anyway, add --ignore-archive"
       : "a restore would lose \(survivors.text). \(keepingBoth)"
     return Loss(.forget, "\(archive.text) that only the archive has", isAccepted ? .named : .lastCopy(advice: advice))
@@ -61,7 +63,8 @@ package struct SourceComparison: Sendable {
     let scope = uncompared.isEmpty ? "" : " for the other tables"
     if archive.tables.isEmpty {
       return
-        "that data has all that the archive has\(scope), so run `gantry cluster salvage`. To give it up, add \(flags)"
+        "that data has all that the archive has\(scope), so run `gantry cluster salvage\(dataFlag)`. "
+        + "To give it up, add \(flags)"
     }
     let way =
       survivors.tables.isEmpty ? "The archive is better\(scope), so" : "\(keepingBoth). To use only the archive,"
@@ -69,8 +72,8 @@ package struct SourceComparison: Sendable {
   }
 
   private var keepingBoth: String {
-    "To keep both, run `gantry cluster salvage --ignore-archive`, and then `gantry backup restore "
-      + "--time \(archive.end.exact)` for each table that is newer in the archive. Before that, create such a table if "
-      + "it is missing, and switch its recovery on"
+    "To keep both, run `gantry cluster salvage --ignore-archive\(dataFlag)`, and then `gantry backup restore "
+      + "--time \(archive.end.exact)\(dataFlag)` for each table that is newer in the archive. Before that, create such "
+      + "a table if it is missing, and switch its recovery on"
   }
 }

@@ -1,10 +1,13 @@
+internal import Bytes
 internal import Dates
+internal import Glibc
 internal import Items
 internal import OS
 
 /// A moment, as commands about backups read and show it.
 package struct BackupTime: Comparable, Sendable, CustomStringConvertible {
   private static let units: [Character: Int] = ["s": 1, "m": 60, "h": 3_600, "d": 86_400]
+  private static let dayMs = 86_400_000
 
   /// Since 1970.
   package let milliseconds: Int
@@ -24,13 +27,38 @@ package struct BackupTime: Comparable, Sendable, CustomStringConvertible {
     }
   }
 
+  /// Why a person may have meant another moment by this text. Nil if it has only one meaning.
+  ///
+  /// - Parameter offsetSeconds: of this machine's zone at a moment.
+  package static func ambiguity(of text: String, offsetSeconds: (BackupTime) -> Int = localOffset) -> String? {
+    guard let utc = BackupTime(date: text), zoneStart(in: text) == text.endIndex else { return nil }
+    // Near a change of the clocks, the offset depends on how the text is read.
+    let offsets = [0, -dayMs, dayMs].map { offsetSeconds(BackupTime(milliseconds: utc.milliseconds + $0)) }
+    guard let offset = offsets.first(where: { $0 != 0 }) else { return nil }
+    let minutes = abs(offset) / 60
+    let clock = [minutes / 60, minutes % 60].map { UInt64($0).digits(2, radix: 10) }.joined(separator: ":")
+    return "'\(text)' names no zone, and this machine is not in UTC. Add Z for UTC, or an offset such as "
+      + (offset < 0 ? "-" : "+") + clock
+  }
+
+  package static func localOffset(at time: BackupTime) -> Int {
+    var seconds = time_t(time.milliseconds / 1_000)
+    var parts = tm()
+    localtime_r(&seconds, &parts)
+    return parts.tm_gmtoff
+  }
+
+  private static func zoneStart(in date: String) -> String.Index {
+    date.dropFirst(16).firstIndex { "Z+-".contains($0) } ?? date.endIndex
+  }
+
   init?(seconds: Double?) {
     guard let seconds, (0...1e11).contains(seconds) else { return nil }
     milliseconds = Int((seconds * 1_000).rounded())
   }
 
   private init?(date text: String) {
-    let zoneStart: String.Index = text.dropFirst(16).firstIndex { "Z+-".contains($0) } ?? text.endIndex
+    let zoneStart: String.Index = Self.zoneStart(in: text)
     let fields: [Substring] = text[..<zoneStart].split(omittingEmptySubsequences: false) { "-T :".contains($0) }
     let numbers = fields.prefix(5).compactMap { UInt16($0).map(Int.init) }
     guard numbers.count == 5, fields.count <= 6, let second: Double = fields.count == 6 ? Double(fields[5]) : 0,

@@ -34,6 +34,8 @@ package struct RecoveryReport: BackupReport {
   /// A line for each service that clients connect to.
   package var addresses: [String] = []
   package var isTrial = false
+  /// The lost cluster had other stores, but no table to restore.
+  package var hadNoTables = false
   /// What has not started, such as the sink.
   package var warning: String?
   /// Why the documents are not all back.
@@ -50,6 +52,14 @@ package struct RecoveryReport: BackupReport {
 
   package func restoredTimeMs(of table: String) -> Int? {
     tables.first { $0.copy.table == table && $0.isRestored }?.copy.latest.milliseconds
+  }
+
+  package var hasNewTables: Bool { tables.contains { $0.isRestored || $0.refillSource != nil } }
+
+  /// The moment whose items the table's new stream follows. Nil if the table was kept.
+  package func streamStartMs(of table: String) -> Int? {
+    let isRefilled = tables.contains { $0.copy.table == table && $0.refillSource != nil }
+    return restoredTimeMs(of: table) ?? (isRefilled ? BackupTime.now.milliseconds : nil)
   }
 
   /// The `TableId` that a restored table had in each region when it was archived.
@@ -105,7 +115,7 @@ package struct RecoveryReport: BackupReport {
       return "no table can be restored to that time; repeat the command with a later --time, or without it"
     }
     if let lackedTables { return lackedTables }
-    guard tables.isEmpty, backups == 0 else { return nil }
+    guard tables.isEmpty, backups == 0, !hadNoTables else { return nil }
     return omitted.isEmpty
       ? "the archive holds no table and no backup; check the setting `archive`" : "no table can be restored"
   }
@@ -176,5 +186,14 @@ extension RecoveryReport.Table {
       "source": .text(refillSource != nil ? "replica" : copy.isBackup ? "backup" : "recovery"),
       "masked": .bool(copy.isMasked), "failure": .text(failure),
     ])
+  }
+}
+
+extension TableRecovery {
+  /// The same recovery, to the time of an unfinished restore.
+  package func continuing(to time: BackupTime?) -> TableRecovery {
+    var continued = TableRecovery(time: time, usesBackups: usesBackups)
+    continued.needsArchive = needsArchive
+    return continued
   }
 }

@@ -16,7 +16,7 @@ struct BackupCommand: ParsableCommand {
       """,
     subcommands: [
       CreateBackupCommand.self, ListBackupsCommand.self, RestoreBackupCommand.self, VerifyBackupCommand.self,
-      DeleteBackupCommand.self, TakeOverCommand.self,
+      DeleteBackupCommand.self, AdoptCommand.self, TakeOverCommand.self,
     ])
 }
 
@@ -68,7 +68,12 @@ struct RestoreBackupCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    try await options.report { try await $0.restore(try await source.find($0), into: to) }
+    try await options.report { client in
+      let found = try await source.find(client)
+      let report = try await client.restore(found, into: to)
+      try await ErasureReplay.run(in: to, restoredFrom: found, client, folder: try options.target.folder())
+      return report
+    }
   }
 }
 

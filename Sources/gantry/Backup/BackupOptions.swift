@@ -36,6 +36,7 @@ struct RestoreSourceOptions: ParsableArguments, Sendable {
     if time != nil, backup != nil {
       throw ValidationError("A backup has only one time: give either --time or --backup.")
     }
+    try time?.requireOneMeaning()
   }
 
   func find(_ client: BackupClient) async throws -> RestoreSource {
@@ -46,14 +47,20 @@ struct RestoreSourceOptions: ParsableArguments, Sendable {
 struct TimeArgument: ExpressibleByArgument, Sendable {
   static var help: ArgumentHelp {
     ArgumentHelp(
-      "The moment to restore: 2026-03-01T14:30:05 (UTC, unless an offset follows), seconds since 1970, or an age such as "
-        + "90s, 5m or 2h. Default: the latest.", valueName: "time")
+      "The moment to restore: 2026-03-01T14:30:05Z, the same with an offset such as +01:00, seconds since 1970, or an age "
+        + "such as 90s, 5m or 2h. Default: the latest.", valueName: "time")
   }
 
   let value: BackupTime
+  private let text: String
 
   init?(argument: String) {
     guard let value: BackupTime = BackupTime(argument) else { return nil }
     self.value = value
+    text = argument
+  }
+
+  func requireOneMeaning() throws {
+    if let ambiguity = BackupTime.ambiguity(of: text) { throw ValidationError("--time \(ambiguity).") }
   }
 }

@@ -17,16 +17,18 @@ struct RestoreClusterCommand: AsyncParsableCommand {
     discussion: """
       Starts each lost region with empty nodes, and restores its tables, users and backups. Other regions keep their data, \
       and refill the global tables. Tables that exist are left alone, so you can repeat the command.
+      With --discard-nodes and --time, it takes every store back to that time. The present data stays on disk.
       If a node of the lost region still has its data, the command says whether `gantry cluster salvage` loses less.
       An archive has one writer, so a restore beside its living owner is refused. To practise, use --trial.
       On several hosts, start empty nodes with a new cluster id and the old archive, then use --endpoint.
       Examples:
         gantry cluster restore
         gantry cluster restore --region eu-west-1 --discard-nodes --dry-run
-        gantry cluster restore --topology my.yaml --data /srv/gantry --discard-nodes
+        gantry cluster restore --topology my.yaml --data /srv/gantry
+        gantry cluster restore --discard-nodes --time 15m
         gantry cluster restore --trial --topology my.yaml --data /srv/trial
         gantry cluster restore --trial --from .gantry --data /srv/trial
-        gantry cluster restore --endpoint https://db1:8000 --region eu-central-1 --time 2026-03-01T14:30:05
+        gantry cluster restore --endpoint https://db1:8000 --region eu-central-1 --time 2026-03-01T14:30:05Z
       """)
 
   @Option(help: ArgumentHelp("A topology file or name. Default: the one that the folder had.", valueName: "file"))
@@ -61,10 +63,15 @@ struct RestoreClusterCommand: AsyncParsableCommand {
     help: ArgumentHelp(
       "A region to restore; repeat it for more. Default without --endpoint: the lost ones.", valueName: "name"))
   var region: [String] = []
+  @OptionGroup var waiver: WaiverOptions
   @OptionGroup var loss: LossOptions
   @OptionGroup var options: ClusterOptions
 
   func validate() throws {
+    try time?.requireOneMeaning()
+    if let time = time?.value, time > .now {
+      throw ValidationError("--time \(time) lies in the future; it is now \(BackupTime.now).")
+    }
     if from != nil, !trial { throw ValidationError("--from works only with --trial.") }
     if trial, endpoint != nil {
       throw ValidationError("A trial starts a local cluster: give a --topology that names the archive, not --endpoint.")
@@ -73,7 +80,7 @@ struct RestoreClusterCommand: AsyncParsableCommand {
       throw ValidationError("On several hosts, first run: gantry backup take-over --config FILE")
     }
     let startsCluster: Bool = topology != nil || port != nil || discardNodes || noSink || postgres != nil
-    if endpoint != nil, startsCluster || separateAccessKeys {
+    if endpoint != nil, startsCluster || separateAccessKeys || !waiver.without.isEmpty {
       throw ValidationError(
         "With --endpoint no cluster is started: give only --region, --time, --recovery-only and --without-archive.")
     }
@@ -113,7 +120,9 @@ struct RestoreClusterCommand: AsyncParsableCommand {
     restore.publicPort = port.map(Int.init)
     restore.mirror = try MirrorChoice(noSink: noSink, postgres: postgres.map(PostgresOption.taken))
     try restore.mirror.check(for: folder)
-    restore.takesOver = takeOver
+    restore.waivers = waiver.waivers(lacksArchive: withoutArchive, takesOver: takeOver)
+    restore.closeErasedCharts = { try await ErasureReplay.closeCharts(in: folder) }
+    restore.repeatErasures = { await ErasureReplay.run(in: folder) }
     restore.flags = EmulationFlags(separatesAccessKeys: separateAccessKeys)
     restore.discardsNodes = discardNodes
     return try await restore.run { try loss.approve($0, asJSON: options.json) }
@@ -128,7 +137,16 @@ struct RestoreClusterCommand: AsyncParsableCommand {
       UsersClient(endpoints: endpoints, region: $0, credentials: credentials)
     }
     var report = try await HTTPClient.during { http in
-      try await recovery.run(regions.map { BackupClient($0, http: http) { Terminal.note($0) } })
+      let clients = regions.map { BackupClient($0, http: http) { Terminal.note($0) } }
+      var report = try await recovery.run(clients)
+      let hasDocuments = report.has(DocumentSettings.defaultTable)
+      if let erasures = await ErasureReplay.run(at: clients, hasDocuments: hasDocuments) {
+        report.stores.append(erasures)
+      }
+      return report
+    }
+    if time != nil, report.allStores.first?.status == .kept {
+      throw CommandError("all tables exist, so --time has changed none. Restore into a cluster with empty nodes")
     }
     if report.has(DocumentSettings.defaultTable) {
       report.warning = "The bytes of documents are NOT restored yet. Run: gantry documents repair --config FILE"

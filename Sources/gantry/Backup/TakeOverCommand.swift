@@ -20,11 +20,13 @@ struct TakeOverCommand: ParsableCommand {
 
   func run() throws {
     let node = try NodeSettings.load(path: config, insecureListen: true, enableFaults: true)
-    let claimant = ArchiveClaimant(cluster: node.cluster, nodes: node.peers, settingsPath: try Files.resolved(config))
-    guard let archive = node.archive?.claimed(by: claimant), let ownership = ArchiveOwnership(archive) else {
+    let archive = node.claimedArchive(settingsPath: try Files.resolved(config))
+    guard let archive, let ownership = ArchiveOwnership(archive) else {
       throw CommandError("\(config) names no archive, or belongs to a trial")
     }
     try loss.approve([Loss(.overwrite, "the owner of the archive \(archive)", .named)], asJSON: json)
+    // An empty place may be a disk that is not mounted. Only `backup adopt` accepts it.
+    if try ownership.isUsed() { try ownership.adopt() }
     try ownership.take(getsNewID: false)
     try ownership.require()
     let answer = ["archive": archive.description, "cluster": node.cluster]

@@ -50,6 +50,10 @@ struct UpCommand: ParsableCommand {
       "Become the archive's writer, although another cluster owns it or has its backup there. That one can no longer back up."
   )
   var takeOver = false
+  @Flag(
+    help: "Serve although the archive is missing or does not answer. The cluster is unhealthy, and backs nothing up.")
+  var withoutArchive = false
+  @OptionGroup var waiver: WaiverOptions
   @OptionGroup var exposure: ExposureOptions
   @OptionGroup var options: ClusterOptions
   @OptionGroup(title: "Tables at the start") var starting: StartingTablesOptions
@@ -78,24 +82,31 @@ struct UpCommand: ParsableCommand {
     Signals.block(for: .parent)
     try folder.checkNames(for: plan)
     try plan.checkFiles(for: folder)
-    let owners = OwnerCheck(folder, plan, takesOver: takeOver) { Terminal.note($0) }
-    try interruptible(
-      body: { try await BackgroundThread.run { try owners.admitStart() } },
-      interrupted: { Terminal.note("interrupted; nothing was started") })
+    try admit(plan, in: folder)
     if let warning: String = plan.warningOfLostData(in: folder) { Terminal.note(warning) }
-    if let warning: String = plan.warningOfDroppedProtections(in: folder) { Terminal.note(warning) }
     if let warning = plan.warningOfEarlierExpiry(in: folder) { Terminal.note(warning) }
     if let warning = plan.warningOfMovedTiers(in: folder) { Terminal.note(warning) }
     if plan.backsUp, let omission = PostgresBackup.omission(in: plan, folder) {
       Terminal.note("warning: PostgreSQL is not backed up: \(omission)")
     }
-    for warning in plan.residencyWarnings { Terminal.note(warning) }
     let up = ClusterUp(folder, plan) { Terminal.note($0) }
     for _ in 0..<Self.triesMax {
       let isUp = detach ? try runDetached(up, folder, topology, mirror) : try runHere(up, folder, plan)
       if isUp { return }
     }
     throw CommandError("other commands keep starting and stopping the cluster in \(folder.path); try again")
+  }
+
+  private func admit(_ plan: Topology, in folder: DataFolder) throws {
+    guard !folder.isLocked() else {
+      if takeOver { throw CommandError("--take-over needs a new start; first run: \(folder.command("down"))") }
+      return
+    }
+    if !folder.isTrial { try PostgresBackup.require(for: plan, folder) }
+    let admission = ArchiveAdmission(folder, plan, waiver.waivers(lacksArchive: withoutArchive, takesOver: takeOver))
+    try interruptible(
+      body: { try await BackgroundThread.run { try admission.admitStart { Terminal.note($0) } } },
+      interrupted: { Terminal.note("interrupted; nothing was started") })
   }
 
   /// How often a start begins anew where another command's start, which it found, came to nothing.
@@ -113,8 +124,8 @@ struct UpCommand: ParsableCommand {
     Terminal.print(options.json ? report.json : text)
   }
 
-  /// What follows once the cluster is up, whoever started it. Returns whether the stores of its services work.
-  private func show(_ report: UpReport, _ up: ClusterUp, _ folder: DataFolder) async -> Bool {
+  /// What follows once the cluster is up, whoever started it. Returns why the command fails, if it does.
+  private func show(_ report: UpReport, _ up: ClusterUp, _ folder: DataFolder) async -> String? {
     printReport(of: report)
     if flags.isLikeAmazon { Terminal.note(up.topology.likenessToAmazon) }
     if !options.json, report.canMirror, let mirror = report.mirror {
@@ -126,7 +137,12 @@ struct UpCommand: ParsableCommand {
     let trouble = ServiceTrouble(of: folder)
     let failing = await trouble.stores()
     for problem in trouble.ports + failing { Terminal.note("NOT HEALTHY: \(problem)") }
+    // A salvage of a stopped cluster leaves this to the next start.
+    let erasures = await ErasureReplay.runIfDue(in: folder)
+    if let erasures { Terminal.note(erasures.line) }
+    if erasures?.status == .failed { return "the cluster is up, but erased patients may be back" }
     return failing.isEmpty
+      ? nil : "a store of documents fails or is unchecked. The cluster stays up, and uses it once it works"
   }
 
   /// At a signal `interrupted` runs, and the process exits with the status that shells give that signal.
@@ -140,12 +156,10 @@ struct UpCommand: ParsableCommand {
   }
 
   private func showInterruptibly(_ report: UpReport, _ up: ClusterUp, _ folder: DataFolder) throws {
-    let hasStores = try interruptible(
+    let failure = try interruptible(
       body: { await show(report, up, folder) },
       interrupted: { Terminal.note("interrupted; the cluster stays up") })
-    guard hasStores else {
-      throw CommandError("a store of documents fails or is unchecked. The cluster stays up, and uses it once it works")
-    }
+    if let failure { throw CommandError(failure) }
   }
 
   /// A cluster that another command has started, or is starting. False where that came to nothing.

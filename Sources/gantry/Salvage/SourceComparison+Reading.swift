@@ -20,7 +20,11 @@ extension SourceComparison {
   static func reader(of folder: DataFolder) -> Reader {
     { region in
       guard let settings = ClusterSalvage.regions(of: folder)[region] else { return nil }
-      do { return try SourceComparison(SalvageSource(settings), includesReplicas: false) } catch {
+      do {
+        var comparison = try SourceComparison(SalvageSource(settings), includesReplicas: false)
+        comparison?.dataFlag = " --data \(ShellWord.quoted(folder.path))"
+        return comparison
+      } catch {
         Terminal.note("the nodes of \(region) cannot be compared with the archive: \(error)")
         return nil
       }

@@ -1,7 +1,6 @@
 """A machine with every store. Its archive, its tiers and its master key lie on disks of their own."""
 
 import dataclasses
-import functools
 import json
 import shutil
 
@@ -13,12 +12,6 @@ from waiting import until
 
 # A cluster without encryption makes this key for its users and its audit trail.
 GENERATED_KEY = "keys.d/master.key"
-
-
-@functools.cache
-def has_whole_backup():
-    """The test also runs on releases before 0.4.0, to show that it finds their losses."""
-    return "--trial" in gantry("cluster", "restore", "--help")
 
 
 @dataclasses.dataclass
@@ -67,10 +60,7 @@ class Machine(LocalCluster):
         for service in "gateway", "documents", "imaging", "fhir":
             topology[service]["port"] = free_port()
         topology |= {name: "required" for name in ("authentication", "tls", "audit") if getattr(self.protections, name)}
-        if has_whole_backup():
-            topology["backup"] = True
-        else:
-            topology["tables"][0]["PointInTimeRecoverySpecification"] = {"PointInTimeRecoveryEnabled": True}
+        topology["backup"] = True
         if self.protections.key:
             gantry("encryption", "new-key", self.master_key)
             sources = {"file": {"masterKeyFile": str(self.master_key)}, "command": {"masterKeyCommand": f"cat {self.master_key}"}}

@@ -10,6 +10,16 @@ class Model:
     def wrote(self, key, value):
         self.values.setdefault(key, [None]).append(value)
 
+    def erased(self, *keys):
+        """An erasure is archived when it succeeds, so no earlier value may return."""
+        self.values |= {key: [None] for key in keys}
+
+    def went_back(self, earlier, except_kinds):
+        """What was written since is gone, but for the kinds that no restore takes back."""
+        self.values = {
+            key: values[-1:] if key[0] in except_kinds else earlier.get(key, [None]) for key, values in self.values.items()
+        }
+
     def backed_up(self):
         self.values = self.newest()
 

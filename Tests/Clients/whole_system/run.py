@@ -1,34 +1,31 @@
 """The events of a seed, and the comparison with the model after each one."""
 
 import itertools
-import re
 import secrets
-import shlex
 import shutil
 import time
 
-from clusters import gantry
 from power_cut import cut_power
-from waiting import until
 
-from .machine import Machine, has_whole_backup
+from .machine import Machine
 from .model import Model
-from .stores import TABLE, Stores
+from .slips import SLIPS, Slips, run_printed
+from .stores import Stores
 
-EVENTS = "merge rotate_key lose_tier lose_archive lose_node lose_majority practise grow kill lose_machine".split()
+EVENTS = "merge erase go_back rotate_key lose_tier lose_archive lose_node lose_majority practise grow kill lose_machine".split()
 SHAPE = ("shape", None)
 
 
 def draw_events(random, count, protections):
     """Every run ends with the loss of its machine."""
-    possible = [event for event in EVENTS if protections.key or event != "rotate_key"]
+    possible = [event for event in EVENTS + SLIPS if protections.key or event != "rotate_key"]
     events = ["write", "verify"]
     for event in [*random.choices(possible, k=count), "lose_machine"]:
         events += random.choice([[], ["write"], ["write", "verify"]]) + [event]
     return events
 
 
-class Run:
+class Run(Slips):
     def __init__(self, machine, random):
         self.machine = machine
         self.random = random
@@ -73,20 +70,42 @@ class Run:
             self.put(kind, number, number)
 
     def verify(self):
-        if has_whole_backup():
-            self.machine.text("backup", "verify")
-        else:
-            for table in self.stores.tables.list_tables()["TableNames"]:
-                self.machine.text("backup", "verify", "--table", table)
+        self.machine.text("backup", "verify")
         self.model.backed_up()
 
     def merge(self):
         if keys := self.model.keys_with("payment"):
             self.stores.merge(self.random.choice(keys)[1], next(self.numbers))
 
+    def erase(self):
+        """The patient was backed up before. No later restore may bring it back."""
+        number = next(self.numbers)
+        self.stores.write_report(number, number)
+        self.compare(self.stores, {("report", number): [number]}, "a report")
+        self.verify()
+        self.erase_patient(number)
+
+    def erase_patient(self, number):
+        self.machine.text("patient", "erase", number)
+        self.model.erased(("report", number), ("patient", number))
+
+    def go_back(self):
+        """All stores return to a moment before further writes and an erasure."""
+        number = next(self.numbers)
+        self.stores.write_report(number, number)
+        self.compare(self.stores, {("report", number): [number]}, "a report")
+        self.verify()
+        moment, earlier = self.stores.restorable_moment(), self.model.newest()
+        self.write()
+        self.erase_patient(number)
+        self.machine.text("cluster", "restore", "--discard-nodes", "--time", moment)
+        self.stores = Stores(self.machine)
+        self.model.went_back(earlier, except_kinds=("user", "audit", "shape"))
+
     def rotate_key(self):
         """Only the new key is left afterwards."""
         if self.machine.protections.key == "file":
+            self.machine.text("encryption", "rotate")
             self.machine.text("encryption", "rotate", "--forget")
             return
         new = secrets.token_hex(32) + "\n"
@@ -101,19 +120,8 @@ class Run:
 
     def lose_archive(self):
         self.machine.replace_disk(self.machine.archive)
-        (self.machine.archive / "us-east-1/documents").mkdir(parents=True, exist_ok=True)
-        if has_whole_backup():
-            until(self.repair_and_verify, accepts=lambda done: done.returncode == 0)
-        else:
-            self.machine.text("documents", "repair")
-            self.machine.text("backup", "create", "--table", TABLE, "--name", f"new-{next(self.numbers)}")
-            self.machine.insist("backup", "verify", "--table", TABLE)
+        self.machine.text("backup", "adopt")
         self.model.backed_up()
-
-    def repair_and_verify(self):
-        """A PDF may reach the old disk before a repair, and the catalogue after it. Verify then asks for another."""
-        self.machine.text("documents", "repair")
-        return self.machine.attempt("backup", "verify")
 
     def grow(self):
         count, copies = self.stores.read(SHAPE)
@@ -153,20 +161,19 @@ class Run:
             shutil.rmtree(self.machine.data / node / "data")
         advice = self.machine.attempt("cluster", "restore").stderr
         print(advice)
-        if "run `gantry cluster salvage`" in advice:
+        if "run `gantry cluster salvage " in advice:
             self.machine.text("cluster", "salvage")
             done = self.machine.attempt("cluster", "up", "--topology", self.machine.topology, "--port", 0, "--detach")
         else:
             done = self.machine.attempt("cluster", "restore", "--discard-nodes")
         assert done.returncode == 0, done.stdout + done.stderr
-        for command in re.findall(r"^ +gantry (sink rebind .*|cluster start .*)", done.stderr, re.MULTILINE):
-            gantry(*shlex.split(command))
+        run_printed(done.stderr)
         self.stores = Stores(self.machine)
 
     def practise(self):
         """The trial must have what is backed up. Its own writes, which come last, must never show in the real cluster."""
         with Machine(self.machine.folder, self.machine.protections, "trial") as trial:
-            trial.restore(*["--trial"] * has_whole_backup())
+            trial.restore("--trial")
             stores = Stores(trial)
             self.compare(stores, dict(self.model.values), "a trial restore")
             self.write()

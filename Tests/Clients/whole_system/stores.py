@@ -2,6 +2,7 @@
 
 import io
 import json
+import time
 
 import boto3
 import botocore.config
@@ -13,7 +14,7 @@ from hl7_department import message, pid, segment
 from imaging_service import series, stow
 from postgres import psql
 from signed_cluster import US, allowing, outcome, read_key
-from waiting import eventually
+from waiting import eventually, until
 
 TABLE = "ris-patient-tracking"
 BUCKET = "letters"
@@ -118,6 +119,17 @@ class Stores:
             assert pdf and pdf.content.startswith(b"%PDF"), "the report has no PDF"
             return int(self.call("fhir", f"DiagnosticReport?identifier=A{name}").json()["entry"][0]["resource"]["conclusion"])
         return None
+
+    def read_patient(self, name):
+        """Whether SQL or FHIR knows the record number."""
+        is_known = self.sql(f"SELECT 1 FROM patient WHERE mrn = '{name}'")
+        return name if is_known or self.call("fhir", f"Patient?identifier={name}").json().get("entry") else None
+
+    def restorable_moment(self):
+        """It lies after all writes so far, and before all later ones."""
+        moment = int(time.time()) + 2
+        until(lambda: time.time() > moment)
+        return moment
 
     def write_payment(self, name, value):
         self.write_report(name, value)

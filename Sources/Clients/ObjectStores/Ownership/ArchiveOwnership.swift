@@ -16,6 +16,7 @@ package final class ArchiveOwnership: Sendable {
 
   private struct State {
     var confirmedAt: ContinuousClock.Instant?
+    var identifiedAt: ContinuousClock.Instant?
     var watched: (entry: OwnerLog.Entry, since: ContinuousClock.Instant)?
     /// It outlasts the owner. Otherwise a second cluster would fill the archive just when a restore needs it.
     var refusal: String?
@@ -31,6 +32,7 @@ package final class ArchiveOwnership: Sendable {
   let archive: ArchiveSettings
   let claimant: ArchiveClaimant
   let log: OwnerLog
+  let identity: ArchiveIdentity
   private let state = Mutex(State())
 
   /// Nil without a claimant, and in a trial.
@@ -39,22 +41,73 @@ package final class ArchiveOwnership: Sendable {
     self.claimant = claimant
     archive = settings.whole
     log = OwnerLog(of: settings.whole)
+    identity = ArchiveIdentity(of: settings.whole, copyPath: claimant.identityPath)
   }
 
   /// Comes before each write. Claims a free archive.
   package func require() throws(ObjectStoreError) {
     let start = ContinuousClock.now
-    if archive.bucket != nil, let last = state.withLock({ $0.confirmedAt }), start < last + Self.trustTime { return }
+    if isTrusted(state.withLock { $0.confirmedAt }) { return }
+    try confirmIdentity()
     for _ in 0..<5 {
       let entry = try log.newest()
       switch verdict(on: entry) {
-      case .own: return state.withLock { $0.confirmedAt = start }
-      case .free: _ = try write(.running, after: entry)
+      case .own:
+        // A full disk must not hold up a backup or an expiry. The next call tries again.
+        try? identity.remember()
+        return state.withLock { $0.confirmedAt = start }
+      case .free:
+        // Only a process that can remember an archive can tell a new one from a missing disk.
+        if claimant.identityPath == nil, try !isUsed() {
+          throw ObjectStoreError(.unavailable, "no node has begun an archive at \(archive); is its disk mounted?")
+        }
+        _ = try write(.running, after: entry)
       case .undecided(let owner): throw ObjectStoreError(.unavailable, "waiting to see whether \(owner) still runs")
       case .refused(let reason): throw ObjectStoreError(.refused, "\(reason). \(advice)")
       }
     }
     throw ObjectStoreError(.unavailable, "the owner of the archive \(archive) keeps changing")
+  }
+
+  /// Why the archive's place does not hold the archive that this cluster remembers. Nil if it does, or none is remembered.
+  package func doubt() throws(ObjectStoreError) -> String? {
+    if case .doubtful(let cause) = try identity.check() { cause } else { nil }
+  }
+
+  /// Throws if there is a ``doubt()``. Returns false if the cluster remembers no archive.
+  @discardableResult
+  package func confirmIdentity() throws(ObjectStoreError) -> Bool {
+    let start = ContinuousClock.now
+    let finding = try identity.check()
+    if case .doubtful(let cause) = finding { throw ObjectStoreError(.unavailable, "\(cause). \(adoptionAdvice)") }
+    state.withLock { $0.identifiedAt = start }
+    return finding == .same
+  }
+
+  /// As ``confirmIdentity()``, but it spares S3 a request after each other one.
+  func recheckIdentity() throws(ObjectStoreError) {
+    if !isTrusted(state.withLock { $0.identifiedAt }) { try confirmIdentity() }
+  }
+
+  /// Ends a ``doubt()``: whatever lies at the archive's place becomes this cluster's archive.
+  package func adopt() throws(ObjectStoreError) {
+    if try doubt() != nil { try identity.renew() }
+  }
+
+  /// Whether another cluster has written last, or is about to.
+  package func hasOtherOwner() throws(ObjectStoreError) -> Bool {
+    guard let record = try log.newest()?.record else { return false }
+    return !isOwn(record) && (!record.cluster.isEmpty || record.state != .released)
+  }
+
+  private func isTrusted(_ lookedAt: ContinuousClock.Instant?) -> Bool {
+    guard archive.bucket != nil, let lookedAt else { return false }
+    return .now < lookedAt + Self.trustTime
+  }
+
+  private var adoptionAdvice: String {
+    let target = claimant.folder.map { "--data \(ShellWord.quoted($0))" } ?? "--config FILE"
+    return "Mount its disk, or correct the setting 'archive'. If it is lost, run: gantry backup adopt \(target)"
   }
 
   /// For a restore: waits for a verdict, and claims an archive that holds anything.
@@ -89,13 +142,13 @@ package final class ArchiveOwnership: Sendable {
     }
   }
 
-  var advice: String {
+  package var advice: String {
     let command = claimant.folder == nil ? "gantry backup take-over --config FILE" : "gantry cluster up --take-over"
     return "To practise, use: gantry cluster restore --trial. To make this cluster the writer, stop both and run: "
       + command
   }
 
-  func isUsed() throws(ObjectStoreError) -> Bool {
+  package func isUsed() throws(ObjectStoreError) -> Bool {
     try !openPlainPlace(of: archive).list(prefix: "", after: nil, limit: 1).isEmpty
   }
 

@@ -3,12 +3,14 @@ internal import OS
 package import Settings
 internal import Synchronization
 
-/// Shows other machines that the owner of an archive lives, and notices a takeover. Each node has one.
+/// Shows other machines that the owner of an archive lives. It also notices a takeover and a missing archive.
+/// Each node has one.
 package final class OwnerHeartbeat: Sendable {
   private struct State {
     var hasEnded = false
     var lastSeen: String?
     var refusal: String?
+    var doubt: String?
   }
 
   private static let intervalMs: UInt32 = 5_000
@@ -28,9 +30,10 @@ package final class OwnerHeartbeat: Sendable {
   package func start(region: String, adopts: Bool, warn: @escaping @Sendable (String) -> Void) {
     BackgroundThread.start {
       while true {
-        // The node's own writes report a store that fails.
         self.state.withLock { state in
-          if !state.hasEnded { try? self.beat(&state, region: region, adopts: adopts, warn: warn) }
+          guard !state.hasEnded, self.findsArchive(&state, region: region, warn: warn) else { return }
+          // The node's own writes report a store that takes none.
+          try? self.beat(&state, region: region, adopts: adopts, warn: warn)
         }
         Pause.milliseconds(Self.intervalMs)
       }
@@ -55,6 +58,15 @@ package final class OwnerHeartbeat: Sendable {
     }
   }
 
+  private func findsArchive(_ state: inout State, region: String, warn: (String) -> Void) -> Bool {
+    var doubt: String?
+    do { try ownership.confirmIdentity() } catch { doubt = error.description }
+    if let doubt, state.doubt == nil { warn(doubt) }
+    state.doubt = doubt
+    try? publish(doubt) { ArchiveClaimant.doubtPath(of: region, in: $0) }
+    return doubt == nil
+  }
+
   private func beat(_ state: inout State, region: String, adopts: Bool, warn: (String) -> Void) throws {
     let entry = try ownership.log.newest()
     // One node's beat is enough.
@@ -62,16 +74,21 @@ package final class OwnerHeartbeat: Sendable {
     state.lastSeen = entry?.object.name
     var refusal: String?
     switch ownership.verdict(on: entry) {
-    case .own: if isDue { _ = try ownership.write(.running, after: entry) }
+    case .own:
+      try? ownership.identity.remember()
+      if isDue { _ = try ownership.write(.running, after: entry) }
     case .free: if adopts, entry == nil, try ownership.isUsed() { try ownership.require() }
     case .undecided: return
     case .refused(let reason): refusal = reason
     }
     if let refusal, refusal != state.refusal { warn("\(refusal). \(ownership.advice)") }
     state.refusal = refusal
-    guard let folder = ownership.claimant.folder else { return }
-    let path = ArchiveClaimant.refusalPath(of: region, in: folder)
-    guard Files.text(path) != refusal else { return }
-    if let refusal { try Files.replace(path, with: refusal) } else { try Files.removeTree(path) }
+    try publish(refusal) { ArchiveClaimant.refusalPath(of: region, in: $0) }
+  }
+
+  /// Keeps a file in a local cluster's folder for as long as there is a text.
+  private func publish(_ text: String?, at path: (_ folder: String) -> String) throws {
+    guard let path = ownership.claimant.folder.map(path), Files.text(path) != text else { return }
+    if let text { try Files.replace(path, with: text) } else { try Files.removeTree(path) }
   }
 }

@@ -23,7 +23,7 @@ struct FolderRestore: Sendable {
     self.topology = topology.fitted(to: former)
     regions = self.topology.regions.filter { names.contains($0.name) }
     for name in names {
-      guard let archive = topology.archive(of: name, in: folder) else { continue }
+      guard let archive = topology.archive(of: name, in: folder)?.claimed(by: nil) else { continue }
       do {
         records[name] = try RegionRecord.newest(in: openArchive(archive), foundedBy: timeMs)
       } catch let error as ObjectStoreError where error.kind == .damaged {
@@ -39,6 +39,11 @@ struct FolderRestore: Sendable {
 
   /// Whether the lost cluster had `backup: true`.
   var wasBackedUp: Bool { firstRecord?.backsUp ?? topology.backsUp }
+
+  var protections: [Protection] { records.values.flatMap(\.knownProtections) }
+
+  /// Whether the lost cluster is known to have had no table with recovery or a backup.
+  var hadNoTables: Bool { records.count == regions.count && records.values.allSatisfy { $0.backsUp && !$0.hasTables } }
 
   /// The regions are founded with the shape that they had grown to, so no replica has to move.
   ///

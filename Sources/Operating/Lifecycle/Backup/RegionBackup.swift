@@ -11,7 +11,7 @@ internal import Topology
 
 /// Archives what the nodes of a running region do not: its ``RegionRecord`` and its audit trails.
 ///
-/// Without `backup: true` that is only the shape, and only while a table has recovery or a backup.
+/// Without `backup: true` that is only the shape, and only once a table has had recovery or a backup.
 struct RegionBackup: Sendable {
   private let folder: DataFolder
   private let settings: CoordinatorSettings
@@ -21,6 +21,8 @@ struct RegionBackup: Sendable {
   private var chains: [String] = []
   private var shape: ClusterState.Members?
   private var hasTables = false
+  private var stores: [ArchivedStore] = []
+  private var protections: [Protection] = []
   private var storedStamp: UInt64?
 
   /// Nil if the region has no archive.
@@ -31,7 +33,8 @@ struct RegionBackup: Sendable {
     settings = try CoordinatorSettings.load(path: path)
     guard let archive = settings.archive else { return nil }
     self.folder = folder
-    store = openArchive(archive.claimed(by: ArchiveClaimant(cluster: settings.cluster, folder: folder.path)))
+    let claimant = ArchiveClaimant(cluster: settings.cluster, folder: folder.path, region: region.name)
+    store = openArchive(archive.claimed(by: claimant))
     for name in coordinators where settings.backsUp && settings.audit != nil {
       let chain = "\(name)@\(region.name)"
       chains.append(chain)
@@ -52,24 +55,22 @@ struct RegionBackup: Sendable {
         return upload
       }
     }
-    guard await mayBeUsed(checksStore: checksStore) else { return true }
+    // This spares the nodes of a cluster without backups all questions.
+    guard settings.backsUp || folder.remembersArchive(of: settings.region) else { return true }
     guard let region = try ClusterDescription.load(folder)?.regions.first(where: { $0.name == settings.region }),
       let state = try ClusterState.load(folder)
     else { return false }
     let probe = try RegionProbe(region, in: folder)
+    let hadTables = hasTables
     if checksStore || !hasTables { hasTables = await probe.usesArchive(http) ?? hasTables }
-    guard settings.backsUp || hasTables else { return true }
+    if checksStore || storedStamp == nil || hasTables != hadTables {
+      stores = try await BackgroundThread.run { [store] in try ArchivedStore.present(in: store) }
+      protections = folder.lastProtections
+    }
     shape = await probe.shape(known: shape, http) ?? shape
     guard let shape else { return false }
     try await write(record(of: shape, state), checksStore: checksStore)
     return true
-  }
-
-  /// Spares the nodes of a cluster without backups all questions.
-  private func mayBeUsed(checksStore: Bool) async -> Bool {
-    if settings.backsUp || hasTables { return true }
-    guard checksStore else { return false }
-    return await BackgroundThread.run { (try? store.list(prefix: "archives/", after: nil, limit: 1))?.isEmpty == false }
   }
 
   private func record(of shape: ClusterState.Members, _ state: ClusterState) -> RegionRecord {
@@ -79,7 +80,7 @@ struct RegionBackup: Sendable {
       && shape.replication == first?.replication
     return RegionRecord(
       cluster: state.cluster, foundedMs: state.foundedMs ?? 0, shape: shape, hasGrown: !isAsFirst, hasTables: hasTables,
-      backsUp: settings.backsUp, chains: chains, portClaims: state.portClaims)
+      backsUp: settings.backsUp, chains: chains, portClaims: state.portClaims, protections: protections, stores: stores)
   }
 
   private mutating func write(_ record: RegionRecord, checksStore: Bool) async throws {

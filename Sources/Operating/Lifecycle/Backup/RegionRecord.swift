@@ -45,6 +45,25 @@ struct RegionRecord: Codable, Sendable {
   /// Where clients expect the services.
   var portClaims: [PortClaim]?
   var keys: ClusterKeys.Stored?
+  /// Nil in the record of an earlier release, as is ``stores``.
+  var protections: [Protection]?
+  /// The parts of the archive that had objects.
+  var stores: [ArchivedStore]?
+
+  /// What the cluster had. The record of an earlier release shows most of it by what it has archived.
+  var knownProtections: [Protection] {
+    if let protections { return protections }
+    var kinds: [Protection.Kind] = backsUp ? [.backup] : []
+    if !chains.isEmpty { kinds.append(.audit) }
+    switch keys {
+    case .sealed: kinds.append(.authentication)
+    case .open(let keys):
+      if keys.usersRing != nil { kinds.append(.authentication) }
+      if keys.hasAuthority { kinds.append(.tls) }
+    case nil: break
+    }
+    return kinds.map(Protection.init)
+  }
 
   /// - Parameter timeMs: leaves out clusters that were founded later, as by a start on empty disks.
   static func newest(in store: any ObjectStore, foundedBy timeMs: Int? = nil) throws -> RegionRecord? {

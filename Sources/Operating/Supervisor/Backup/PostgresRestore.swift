@@ -9,17 +9,21 @@ package struct PostgresRestore: Sendable {
   private let folder: DataFolder
   private let topology: Topology
   private let servers: [PostgresServer]
+  package let goesBack: Bool
   private var replay: PostgresReplay?
 
   /// Only reads. Throws if there is a backup to restore, and that cannot be done.
-  package init(_ folder: DataFolder, _ topology: Topology, timeMs: Int?) throws(CommandError) {
+  ///
+  /// - Parameter goesBack: whether a database that has survived gives way to its state at `timeMs`.
+  package init(_ folder: DataFolder, _ topology: Topology, timeMs: Int?, goesBack: Bool) throws(CommandError) {
+    self.goesBack = goesBack
     self.folder = folder
     self.topology = topology
     servers = PostgresServer.all(of: topology, in: folder)
     guard topology.postgres?.isStandIn == false,
       let settings = topology.archive(of: topology.regions[0].name, in: folder)
     else { return }
-    let archive = PostgresArchive(settings)
+    let archive = PostgresArchive(settings.claimed(by: nil))
     do {
       if try needsBackup(in: archive) { replay = try PostgresReplay(archive, timeMs: timeMs) }
     } catch {
@@ -29,7 +33,7 @@ package struct PostgresRestore: Sendable {
   }
 
   private func needsBackup(in archive: PostgresArchive) throws -> Bool {
-    guard servers.contains(where: \.hasData) else { return try !archive.names().isEmpty }
+    guard servers.contains(where: \.hasData), !goesBack else { return try !archive.names().isEmpty }
     // A database that a start has made after the loss is no survivor, and neither is a former primary.
     guard topology.backsUp, let newest = try? archive.names().last else { return false }
     let readable = servers.filter { $0.database != nil }
@@ -57,7 +61,10 @@ package struct PostgresRestore: Sendable {
   }
 
   private func withoutBackup() throws(CommandError) -> StoreOutcome? {
-    if servers.contains(where: \.hasData) { return StoreOutcome("postgres", .kept, "its data has survived") }
+    if servers.contains(where: \.hasData) {
+      let detail = goesBack ? "it has no backup, so it has NOT gone back in time" : "its data has survived"
+      return StoreOutcome("postgres", goesBack && topology.backsUp ? .failed : .kept, detail)
+    }
     let omission = PostgresBackup.omission(in: topology, folder)
     guard !servers.isEmpty else { return omission.map { StoreOutcome("postgres", .notCovered, $0) } }
     try Files.removeTree(PostgresBackup(folder).markPath)

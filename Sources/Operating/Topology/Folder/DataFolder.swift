@@ -133,8 +133,8 @@ public struct DataFolder: Sendable {
     if Files.exists("\(postgresBackupPath)/state.json") { try Files.removeTree(postgresBackupPath) }
     for file: String in [archivePath] + rescuedPaths where !processes.isEmpty { try Files.removeTree(file) }
     for file in [releasePath, releaseLogPath] where isOfDrill { try Files.removeTree(file) }
-    if !processes.isEmpty { try Files.removeTree(salvagePath) }
-    for file in archiveRefusalPaths { try Files.removeTree(file) }
+    for file in [salvagePath, erasuresPath] where !processes.isEmpty { try Files.removeTree(file) }
+    for file in archiveNotePaths { try Files.removeTree(file) }
     for file in filePaths { try removeUnlessForeign(file) }
     // Last, so that an interrupted wipe leaves a trial.
     try Files.removeTree(trialPath)

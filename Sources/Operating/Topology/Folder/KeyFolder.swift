@@ -26,6 +26,11 @@ package struct KeyFolder: Sendable {
 
   package var belongsToCluster: Bool { Files.exists(markPath) }
 
+  var requiresAuthentication: Bool { Files.exists(requiredPath) }
+
+  /// Lets the next start go without authentication.
+  package func waiveAuthentication() throws(CommandError) { try Files.removeTree(requiredPath) }
+
   package func keyFile(of user: String) -> String { "\(path)/\(user).credentials" }
 
   /// The users whose keys are kept here.
@@ -37,10 +42,10 @@ package struct KeyFolder: Sendable {
   /// Makes what a start needs and does not find.
   package func provide(for topology: Topology) throws(CommandError) {
     let ring: AuthenticationSettings.Ring? = topology.authentication.ring
-    guard ring != nil || !Files.exists(requiredPath) else {
+    guard ring != nil || !requiresAuthentication else {
       throw CommandError(
         "this cluster requires authentication, and \(topology.source) does not; add `authentication: required`, or "
-          + "remove \(requiredPath) to open its data to everybody")
+          + "start it with --without authentication")
     }
     guard ring != nil || topology.generatesMasterKey else { return }
     try claim(beside: [])

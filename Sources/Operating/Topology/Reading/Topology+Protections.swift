@@ -1,3 +1,4 @@
+package import OS
 internal import Settings
 
 extension Topology {
@@ -8,20 +9,36 @@ extension Topology {
       audit: audits)
   }
 
-  /// A missing key switches its protection off, and the user may have started the wrong file.
-  package func warningOfDroppedProtections(in folder: DataFolder) -> String? {
-    guard let state: ClusterState = try? ClusterState.load(folder),
-      fitted(to: state).shape == state.shape, let used: [String] = folder.protections(of: state.processes)
-    else { return nil }
-    // Encrypted nodes stay encrypted.
-    let kept: [String] = protections(in: folder) + ["encryption"]
-    let dropped: [String] = used.filter { !kept.contains($0) }
-    guard !dropped.isEmpty, !folder.isLocked() else { return nil }
-    return "warning: \(source) switches off what the last start used: \(dropped.joined(separator: ", "))"
+  /// A missing key switches its protection off, and the user may have taken the wrong file.
+  ///
+  /// - Parameter archived: those that the archive remembers. The folder's last start counts too.
+  /// - Parameter waived: the names that `--without` gives.
+  package func requireKeptProtections(in folder: DataFolder, archived: [Protection] = [], without waived: [String])
+    throws(CommandError)
+  {
+    // The start refuses the topology of another cluster, and says so.
+    if let state = try? ClusterState.load(folder), fitted(to: state).shape != state.shape, archived.isEmpty { return }
+    let kept = Protection.all(keys: protections(in: folder), backsUp: backsUp, residency: residency)
+    let dropped = Set(archived + folder.lastProtections).subtracting(kept).filter { !waived.contains($0.kind.rawValue) }
+    guard !dropped.isEmpty else { return }
+    let titles = dropped.map(\.title).sorted().joined(separator: ", ")
+    let flags = Set(dropped.map { "--without \($0.kind)" }).sorted().joined(separator: " ")
+    throw CommandError(
+      """
+      \(source) lacks what has protected this cluster: \(titles); nothing was changed.
+        Use the cluster's own topology. To give that protection up, add: \(flags)
+      """)
   }
 }
 
 extension DataFolder {
+  /// Those of the last start.
+  package var lastProtections: [Protection] {
+    var keys = protections(of: (try? ClusterState.load(self))?.processes ?? []) ?? []
+    if KeyFolder(of: self).requiresAuthentication, !keys.contains("authentication") { keys.append("authentication") }
+    return Protection.all(keys: keys, backsUp: backsUp, residency: lastSettings.first?.settings.residency ?? [])
+  }
+
   /// The protections in the settings files of these processes. Nil unless a node's and a coordinator's can be read.
   package func protections(of processes: [String]) -> [String]? {
     let paths: [String] = processes.map(settingsPath(of:))

@@ -68,23 +68,22 @@ extension Topology {
     }
   }
 
-  /// For a start whose nodes are all empty, although they have served or a folder holds their archive. S3 is not asked.
+  /// For a start whose nodes are all empty, although they have served.
   package func warningOfLostData(in folder: DataFolder) -> String? {
     guard hasEmptyNodes(in: folder) else { return nil }
-    for region: Region in regions {
-      guard case .folder(let path)? = archive(of: region.name, in: folder)?.place,
-        ["archives", "backups"].contains(where: { !Files.names(in: "\(path)/\($0)").isEmpty })
-      else { continue }
-      return "warning: the nodes have no data, but \(path) holds archived tables. This start does not bring them back; "
-        + "see: gantry cluster restore --help"
-    }
     guard (try? ClusterState.load(folder))?.isLoaded == true else { return nil }
     return "warning: no node has data, although this cluster had some. Are the disks mounted? The cluster starts empty"
   }
 
   /// The folder may belong to another topology, whose nodes have other names. These count too.
-  package func hasEmptyNodes(in folder: DataFolder) -> Bool {
+  private func hasEmptyNodes(in folder: DataFolder) -> Bool {
     folder.nodesWithData(self).isEmpty && !folder.lastSettings.contains { folder.hasData($0.name) }
+  }
+
+  package func hasEmptyNodes(of region: String, in folder: DataFolder) -> Bool {
+    let planned = regions.first { $0.name == region }?.nodes ?? []
+    let started = folder.lastSettings.filter { $0.settings.region == region }.map(\.name)
+    return !(planned + started).contains(where: folder.hasData)
   }
 
   /// In the first region, where the tables are made.

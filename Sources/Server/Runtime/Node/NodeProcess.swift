@@ -29,8 +29,7 @@ public struct NodeProcess {
   ///   - faults: what `POST /faults` takes, in force before the first link; only with `enableFaults`.
   public init(settings: NodeSettings, path: String? = nil, faults: String? = nil) {
     var settings = settings
-    let claimant = ArchiveClaimant(cluster: settings.cluster, nodes: settings.peers, settingsPath: path)
-    settings.archive?.claimant = claimant
+    settings.archive = settings.claimedArchive(settingsPath: path)
     self.path = path
     self.settings = settings
     self.faults = faults
@@ -195,7 +194,7 @@ private final class NodeAssembly: @unchecked Sendable {
     configuration.residencies = settings.residencies
     configuration.residencyHash = try settings.residencyHash()
     configuration.cipher = try NodeEncryption.cipher(settings, logger)
-    configuration.archive = settings.archive.map { openArchive($0, notedIn: settings.data) }
+    configuration.archive = settings.archive.map { openArchive($0) }
     configuration.cacheBytesMax = tuning.cacheBytesMax
     configuration.journalBytesMax = tuning.journalBytesMax
     configuration.streams.retentionMs = UInt64(tuning.streamRetentionMs)

@@ -9,7 +9,7 @@ struct VerifiedStores: BackupReport {
     let outcome: StoreOutcome
 
     var json: JSONValue {
-      let status: String = outcome.status == .restored ? "verified" : outcome.status.rawValue
+      let status: String = [.restored, .kept].contains(outcome.status) ? "verified" : outcome.status.rawValue
       return outcome.json.setting(["status": .text(status), "region": .text(region)])
     }
   }
@@ -23,8 +23,10 @@ struct VerifiedStores: BackupReport {
     lines += outcomes.map { Line(region: region, outcome: $0) }
   }
 
+  var failedStores: [String] { Set(lines.filter { $0.outcome.status == .failed }.map(\.outcome.store)).sorted() }
+
   var failure: String? {
-    let failed = Set(lines.filter { $0.outcome.status == .failed }.map(\.outcome.store)).sorted()
+    let failed = failedStores
     if !failed.isEmpty { return "the backup is NOT complete. Failed: \(failed.joined(separator: ", "))" }
     if lines.contains(where: { $0.outcome.status == .restored && $0.outcome.store != "shape" }) { return nil }
     return "nothing is backed up. Mount the archive's disk, or add `backup: true` to the topology"

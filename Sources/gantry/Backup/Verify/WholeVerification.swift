@@ -16,6 +16,8 @@ struct WholeVerification: Sendable {
   private let topology: Topology
   private let regions: [String]
   private let isRunning: Bool
+  /// The cluster in the default folder may have nothing to do with a given topology.
+  private let isUnrelated: Bool
   /// False for a cluster that runs without its own PostgreSQL.
   private let mayHavePostgres: Bool
   /// Nil: the cluster's own.
@@ -29,8 +31,8 @@ struct WholeVerification: Sendable {
     }
     self.folder = folder
     self.masterKey = masterKey
-    // The cluster in the default folder may have nothing to do with a given topology.
     let isUnrelated = file != nil && data == nil
+    self.isUnrelated = isUnrelated
     topology = try Topology.load(source, for: isUnrelated ? nil : folder).confined(to: folder)
     let processes = isUnrelated ? [] : try ClusterDescription.load(folder)?.processes ?? []
     isRunning = processes.contains { $0.state(in: folder) != .down }
@@ -43,6 +45,11 @@ struct WholeVerification: Sendable {
   func run() async -> VerifiedStores {
     var report = VerifiedStores()
     var expected: [String: ExpectedBackups] = [:]
+    let doubts = await surveyFailures().filter { $0.outcome.store == "archive" }
+    guard doubts.isEmpty else {
+      for doubt in doubts { report.add([doubt.outcome], in: doubt.region) }
+      return report
+    }
     if isRunning {
       var failures: [String] = []
       for region in regions {
@@ -50,6 +57,9 @@ struct WholeVerification: Sendable {
       }
       Terminal.note("archiving the last writes")
       failures += await FinalArchiving(folder, progress: { Terminal.note($0) }).flush()
+      do { try await BackgroundThread.run { try ErasureList.archive(in: folder) } } catch {
+        failures.append("the list of erasures is not archived: \(error)")
+      }
       report.add(failures.map { StoreOutcome("archiving", .failed, $0) }, in: nil)
       report.isFlushed = failures.isEmpty
     }
@@ -61,8 +71,20 @@ struct WholeVerification: Sendable {
       Terminal.note("reading \(archive)")
       report.add(await BackgroundThread.run { [expected] in read(archive, of: region, expected[region]) }, in: region)
     }
+    // A running cluster may have stored them again by now.
+    for failure in await surveyFailures() { report.add([failure.outcome], in: failure.region) }
     report.warnings = warnings
     return report
+  }
+
+  private func surveyFailures() async -> [(region: String, outcome: StoreOutcome)] {
+    await BackgroundThread.run {
+      regions.flatMap { region -> [(region: String, outcome: StoreOutcome)] in
+        guard let archive = archive(of: region) else { return [] }
+        let claimed = archive.claimed(by: isUnrelated ? nil : folder.claimant(of: region))
+        return attempt("archive") { try ArchiveSurvey(claimed, of: region).failures(in: folder) }.map { (region, $0) }
+      }
+    }
   }
 
   private func ask(_ region: String) async throws -> ExpectedBackups {
@@ -79,7 +101,7 @@ struct WholeVerification: Sendable {
       archive = node.settings.archive
     }
     if let masterKey { archive?.encryption = masterKey }
-    return archive
+    return archive?.claimed(by: nil)
   }
 
   private func read(_ archive: ArchiveSettings, of name: String, _ expected: ExpectedBackups?) -> [StoreOutcome] {
@@ -101,6 +123,7 @@ struct WholeVerification: Sendable {
     if topology.audits, !outcomes.contains(where: { $0.store == "audit" }) {
       outcomes.append(StoreOutcome("audit", topology.backsUp ? .failed : .notCovered, "the archive has no trail"))
     }
+    if let erasures = ErasureReplay.verify(archive) { outcomes.append(erasures) }
     guard isFirst else { return outcomes }
     if !mayHavePostgres, topology.postgres != nil {
       return outcomes + [StoreOutcome("postgres", .notCovered, "the cluster was started without its own server")]
