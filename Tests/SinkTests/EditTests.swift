@@ -137,6 +137,21 @@ import Testing
     #expect(try rows(shop) == ["(1,1,5,mine)", "(2,2,6,parked)"])
   }
 
+  @Test(arguments: [("bigserial", "7"), ("timestamptz DEFAULT now()", "'2020-01-01'")])
+  func anEditOfAComputedDefaultKeepsARowWithoutItsItem(definition: String, value: String) async throws {
+    let shop = try ChangingShop(sql: "ALTER TABLE ord ADD own \(definition)")
+    try shop.write("C#1", "P")
+    try shop.write("C#1", "O#lost")
+    try await shop.load()
+    try shop.alter("UPDATE ord SET own = \(value)")
+    shop.api.remake()
+    shop.api.write(AttributeMap(["PK": "C#1", "SK": "P"]))
+    try await TableBinding.release(TestBench.table, shop.target)
+    try await shop.load()
+    #expect(try shop.values("sk", "gantry_former_items WHERE is_missing") == ["O#lost"])
+    #expect(try shop.values("oid", "ord WHERE own = \(value)") == ["lost"])
+  }
+
   @Test(arguments: [true, false]) func aRestoredTableTakesOver(isMirrorAhead: Bool) async throws {
     let shop = try edited()
     for order in ["O#lost", "O#noted", "O#touched", "O#changed"] { try shop.write("C#1", order, ["total": "1"]) }

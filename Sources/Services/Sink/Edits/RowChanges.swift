@@ -116,18 +116,27 @@ struct RowChanges {
       + PinnedBase.insert(pins, table: rule.table, columns: rule.columns.map(\.name))
   }
 
-  /// The names of the columns that users have edited, for those of these rows that have any.
+  /// The names of the columns that users may have edited, for those of these rows that have any.
   func edits(in names: [RowName], _ tables: [LiveTable]) throws -> [RowName: [String]] {
     var edits: [RowName: [String]] = [:]
     for (index, live) in tables.enumerated() {
       let rows = names.filter { $0.table == index }.compactMap { bases[$0] }
       let kept = try KeptValues(table: live.table).read(rows.map(\.key), on: connection)
       for (key, values) in try kept.merging(live.ownValues(rows), uniquingKeysWith: { $1 }) {
-        let edited = values.filter { $0.origin == .user }.map(\.column.name)
+        let edited = values.filter { Self.mayBeEdit($0, of: live.table.name) }.map(\.column.name)
         if !edited.isEmpty { edits[RowName(table: index, key: key)] = edited }
       }
     }
     return edits
+  }
+
+  /// Nothing tells an edit from a computed default, such as a `bigserial`. A stale row is better than a lost edit.
+  private static func mayBeEdit(_ value: KeptValues.Value, of table: String) -> Bool {
+    switch value.origin {
+    case .user: true
+    case .columnDefault: false
+    case .unknown: !RadiologySchema.isTimeOfInsertion(value.column.name, in: table)
+    }
   }
 
   /// The rows whose deletion would set off an `ON DELETE` action on what users wrote.

@@ -1,6 +1,13 @@
 /// The relational tables of a radiology department's billing. Tables that are there already stay as they are; whether
 /// they have what a mapping fills is checked apart.
 enum RadiologySchema {
+  private static let stampedTables: Set = ["patient", "radiology_order", "radiology_report", "billing_ledger"]
+
+  /// Every row of these tables has such a value, so it is no sign of an edit.
+  static func isTimeOfInsertion(_ column: String, in table: String) -> Bool {
+    stampedTables.contains(table) && ["created_at", "updated_at"].contains(column)
+  }
+
   static let tables = """
     CREATE TABLE IF NOT EXISTS patient (
       patient_id VARCHAR(36) PRIMARY KEY DEFAULT gen_random_uuid(),
