@@ -30,7 +30,8 @@ struct CheckProcess: ParsableCommand, Sendable {
 
   private func checkAll() async throws -> [CheckedStore] {
     let settings = try DocumentSettings(path: documents)
-    let service = try ServiceConnection(endpoint: settings.endpoint, region: settings.region)
+    let service = try ServiceConnection(
+      endpoint: settings.endpoint, streamsEndpoint: settings.streamsEndpoint, region: settings.region)
     let files = Documents(DocumentCatalogue(service.client, table: settings.table), settings)
     var failures: [String] = []
     func checkDocuments() async -> CheckedStore {

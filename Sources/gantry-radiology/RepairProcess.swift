@@ -22,7 +22,8 @@ struct RepairProcess: ParsableCommand {
   }
 
   private static func repair(_ settings: DocumentSettings) async throws -> DocumentRepair.Report {
-    let service = try ServiceConnection(endpoint: settings.endpoint, region: settings.region)
+    let service = try ServiceConnection(
+      endpoint: settings.endpoint, streamsEndpoint: settings.streamsEndpoint, region: settings.region)
     var repair = DocumentRepair(Documents(DocumentCatalogue(service.client, table: settings.table), settings))
     var told = ContinuousClock.now
     return try await repair.run { count in

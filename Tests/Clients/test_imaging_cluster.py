@@ -11,6 +11,7 @@ from cached_board import DEPARTMENT, SAMPLE_DATA, TABLE
 from dicom_sender import associated, dcmtk, sent
 from guarded_documents import TOPOLOGY, GuardedDocuments
 from imaging_service import DEFAULT_DATASTORE, file_of, series, uids
+from power_cut import cut_power
 from scanner import Scanner
 from signed_cluster import allowing
 from waiting import eventually
@@ -43,6 +44,24 @@ def guarded(tmp_path_factory):
 
 def await_port(cluster):
     eventually(lambda: sent(cluster.dicom, series()[0], tls=cluster.tls, title="CT1"), 0)
+
+
+def restore(cluster):
+    for folder in "n1/data", "documents/data":
+        shutil.rmtree(cluster.data / folder)
+    cluster.run("cluster", "restore")
+    await_port(cluster)
+
+
+def frame(cluster, instance):
+    key = cluster.administrator
+    url = "{}/studies/{}/series/{}/instances/{}/frames/1".format(cluster.url, *uids(instance))
+    accept = {"Accept": 'multipart/related; type="application/octet-stream"'}
+    return cluster.fetch(url, auth=(key.access_key, key.secret_key), headers=accept).content
+
+
+def commitment(scanner, instance):
+    return scanner.report(scanner.ask([instance], stays=True)[1])[instance.SOPInstanceUID]
 
 
 @pytest.mark.parametrize(
@@ -102,11 +121,34 @@ def test_a_failed_store_has_an_unknown_outcome_and_a_restore_brings_its_repeat_b
         eventually(lambda: link.send_c_store(instance).Status, 0)
 
     guarded.run("cluster", "down")
-    for folder in "n1/data", "documents/data":
-        shutil.rmtree(guarded.data / folder)
-    guarded.run("cluster", "restore")
-    await_port(guarded)
-    key = guarded.administrator
-    url = "{}/studies/{}/series/{}/instances/{}/frames/1".format(guarded.url, *uids(instance))
-    accept = {"Accept": 'multipart/related; type="application/octet-stream"'}
-    assert instance.PixelData in guarded.fetch(url, auth=(key.access_key, key.secret_key), headers=accept).content
+    restore(guarded)
+    assert instance.PixelData in frame(guarded, instance)
+
+
+def test_a_committed_image_outlasts_a_power_cut(guarded):
+    scanner = Scanner(guarded.dicom, tls=guarded.tls, title="CT1")
+    first, last = series(2)
+    # The second comes just after a checkpoint, so the next regular one is far away.
+    for instance in first, last:
+        assert scanner.store(instance) == 0 and commitment(scanner, instance) == 0
+    cut_power(guarded.data)
+    restore(guarded)
+    assert last.PixelData in frame(guarded, last)
+
+
+@pytest.mark.long
+def test_nothing_is_committed_while_the_archive_is_away(guarded):
+    scanner = Scanner(guarded.dicom, tls=guarded.tls, title="CT1")
+    (instance,) = series()
+    assert scanner.store(instance) == 0
+    archive = guarded.data / "archive.d"
+    away = archive.rename(guarded.data / "away")
+    archive.touch()
+    try:
+        assert commitment(scanner, instance) == 0x0110
+    finally:
+        archive.unlink()
+        away.rename(archive)
+    assert "the archive may lack the images" in guarded.attempt("cluster", "logs", "imaging").stdout
+    # The second request finds the tables idle.
+    assert [commitment(scanner, instance) for _ in range(2)] == [0, 0]

@@ -42,6 +42,32 @@ import Testing
     #expect(try test.archive.checkpoints().count <= 3)
   }
 
+  @Test func anAwaitedCheckpointHasEveryEarlierWrite() throws {
+    let test = try ArchivedRegion()
+    func isArchived() throws -> Bool {
+      var askedAtMs: UInt64?
+      for _ in 0..<30 {
+        let outcome = try test.call(.procedure(AwaitCheckpoint(table: test.table, askedAtMs: askedAtMs)))
+        guard case .checkpoint(let answer) = outcome else { continue }
+        if !answer.isWaiting { return true }
+        askedAtMs = answer.askedAtMs
+      }
+      return false
+    }
+    for value in 1...3 {
+      test.set(0..<1, to: value)
+      test.store.isAway = value == 2
+      if test.store.isAway { #expect(try !isArchived()) }
+      test.store.isAway = false
+      #expect(try isArchived())
+      let table = try #require(try test.archive.tables().first)
+      let timeMs = try #require(table.commonMs(by: try test.archive.checkpoints()))
+      #expect(try test.values(atMs: timeMs) == [0: value])
+    }
+    test.cluster.run(for: .seconds(20))
+    #expect(try isArchived())
+  }
+
   @Test func aLaterClusterNeitherErasesUsersNorBringsBackARevokedKey() throws {
     let test = try ArchivedRegion(hasRecovery: false)
     let (ann, key) = (

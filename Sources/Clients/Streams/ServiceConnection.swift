@@ -32,6 +32,7 @@ public struct ServiceConnection: Sendable {
     guard let stream: String = facts.stream, facts.viewType != nil else {
       throw .refused(
         "the table \(table) has no stream; turn it on with: aws dynamodb update-table --table-name \(table) "
+          + "--endpoint-url \(client.endpoints[0]) --region \(client.region) "
           + "--stream-specification StreamEnabled=true,StreamViewType=NEW_AND_OLD_IMAGES")
     }
     return stream
@@ -54,7 +55,8 @@ public struct ServiceConnection: Sendable {
     return try endpoints.map { endpoint throws(CommandError) in
       guard let host = AmazonHost(endpoint.host)?.streams else {
         throw CommandError(
-          "\(endpoint) serves no streams, and its Streams endpoint cannot be derived; set --streams-endpoint")
+          "\(endpoint) serves no streams, and its Streams endpoint cannot be derived; set 'streamsEndpoint' in the "
+            + "settings file of --config, or give --streams-endpoint if the command has that option")
       }
       return Endpoint(host: host, port: endpoint.port, isSecure: endpoint.isSecure)
     }

@@ -53,6 +53,8 @@ public enum CallOutcome: Sendable {
   indirect case transaction(TransactionOutcome)
   /// Nil if nothing can be restored (``AskArchive``).
   indirect case archive(ArchivePeriod?)
+  /// The end of ``AwaitCheckpoint``.
+  indirect case checkpoint(ArchiveAnswer)
   case failed(CallFailure)
 }
 

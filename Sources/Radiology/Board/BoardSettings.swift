@@ -21,6 +21,7 @@ public struct BoardSettings: Sendable {
   public var key: String?
   public var allowedHosts: [String] = []
   public var insecureListen: Bool = false
+  var localUsers = LocalUsers.owner
   package var postgres: String?
   package var redis: String?
   package var redisPasswordFile: String?
@@ -36,7 +37,7 @@ public struct BoardSettings: Sendable {
   package static let keys =
     ProcessSettings.keys(name: "board") + [
       SettingKey("endpoint", .text("http://host:port[,…]"), "The API. If one endpoint fails, the next is used."),
-      SettingKey("streamsEndpoint", .text("http://host:port[,…]"), default: "none", "The Streams API, if it differs."),
+      SettingKey.streamsEndpoint,
       SettingKey("region", .text("a region name"), default: "none", "The region that requests are signed for."),
       SettingKey("table", .text("a table's name"), default: defaultTable, "The patients' table."),
       SettingKey("listen", .text("host:port"), default: defaultListen, "Where the page is served."),
@@ -48,7 +49,7 @@ public struct BoardSettings: Sendable {
       SettingKey("postgres", .text("a URL without its password"), default: "none", "The mirror, for the search."),
       SettingKey("documents", .text("http://host:port"), default: "none", "The S3 service that holds the documents."),
       SettingKey("imaging", .text("http://host:port"), default: "none", "The imaging service, for previews."),
-      SiteZone.key,
+      SiteZone.key, LocalUsers.key,
     ] + ImageLinks.keys(defaultDICOMweb: "that of 'imaging'") + BoardService.cacheKeys
 
   public static var printConfig: String {
@@ -71,6 +72,7 @@ public struct BoardSettings: Sendable {
     insecureListen = try file.flag("insecureListen")
     (postgres, documents) = (try file.given("postgres"), try file.given("documents"))
     imaging = try file.given("imaging")
+    localUsers = try LocalUsers(file)
     links = try ImageLinks(file)
     timeZone = try SiteZone.read(file)?.name
     (redis, redisPasswordFile) = (try file.given("redis"), try file.given("redisPasswordFile"))

@@ -22,6 +22,7 @@ package struct DocumentSettings: Sendable {
   package static let keys =
     [
       SettingKey("endpoint", .text("URL[,URL…]"), "The DynamoDB API that has the catalogue."),
+      SettingKey.streamsEndpoint,
       SettingKey("region", .text("a region name"), default: "us-east-1", "The region that requests are signed for."),
       SettingKey("createTable", .flag, default: "true", "Makes the catalogue if it is missing."),
       SettingKey("folder", .text("a folder"), default: "none", "For the storage classes that 'tiers' leaves out."),
@@ -35,6 +36,8 @@ package struct DocumentSettings: Sendable {
 
   package let process: ProcessSettings
   package let endpoint: String
+  /// The store reads no stream, so it needs none that can be derived.
+  package let streamsEndpoint: String
   package let region: String
   package let table: String
   package let createsTable: Bool
@@ -54,6 +57,7 @@ package struct DocumentSettings: Sendable {
   package init(_ section: SettingsSection) throws {
     process = try ProcessSettings(section)
     (endpoint, region) = (try section.text("endpoint"), try section.text("region"))
+    streamsEndpoint = try section.given("streamsEndpoint") ?? section.text("endpoint")
     (table, createsTable) = (try section.text("table"), try section.flag("createTable"))
     web = try ListenSettings(section)
     day = DayLength(ms: Int((try section.decimal("daySeconds") * 1_000).rounded()))

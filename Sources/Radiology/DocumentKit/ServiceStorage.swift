@@ -3,7 +3,7 @@ package import Settings
 
 /// The table and the bucket in which a service of a topology keeps its data, and the department that it works for.
 package struct ServiceStorage: Sendable {
-  private let table: String
+  package let table: String
   private let bucket: String
   private let backsUp: Bool
   package let orders: String?

@@ -8,7 +8,8 @@ internal import Streams
 package enum FHIRCheck {
   package static func run(_ settings: FHIRSettings, files: any FileLookup, _ check: StoreCheck) async throws {
     check.result.table = settings.table
-    let service = try ServiceConnection(endpoint: settings.endpoint, region: settings.region)
+    let service = try ServiceConnection(
+      endpoint: settings.endpoint, streamsEndpoint: settings.streamsEndpoint, region: settings.region)
     let stores = try ResourceStores(settings, client: service.client)
     let department = stores[FHIRSettings.defaultDatastore]
     for id in try await stores.catalogue.all(FHIRDatastore.open).map(\.name) where id != department.id {

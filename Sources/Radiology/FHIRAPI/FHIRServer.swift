@@ -30,7 +30,8 @@ package final class FHIRServer: Sendable {
   private let isListening = Atomic(false)
 
   package init(_ settings: FHIRSettings, health: ServiceHealth, registry: inout MetricRegistry, logger: Logger) throws {
-    let service = try ServiceConnection(endpoint: settings.endpoint, region: settings.region)
+    let service = try ServiceConnection(
+      endpoint: settings.endpoint, streamsEndpoint: settings.streamsEndpoint, region: settings.region)
     let gate = try ServiceGate(service: FHIRService.signingName, settings.web, connection: service)
     let access = FHIRAccess(region: settings.region)
     service.client.declarePolling()

@@ -25,6 +25,7 @@ package struct FHIRSettings: Sendable {
   package static let keys =
     [
       SettingKey("endpoint", .text("URL[,URL…]"), "The DynamoDB API that has the table."),
+      SettingKey.streamsEndpoint,
       SettingKey("region", .text("a region name"), default: "us-east-1", "The region that requests are signed for."),
       SettingKey("documents", .text("http://host:port"), "The S3 API that has the bucket."),
       SettingKey("postgres", .text("a connection URL"), "The database for the search index."),
@@ -37,6 +38,7 @@ package struct FHIRSettings: Sendable {
   package let process: ProcessSettings
   package let web: ListenSettings
   package let endpoint: String
+  package let streamsEndpoint: String?
   package let region: String
   package let documents: String
   package let postgres: String
@@ -53,6 +55,7 @@ package struct FHIRSettings: Sendable {
     process = try ProcessSettings(section)
     web = try ListenSettings(section)
     (endpoint, region) = (try section.text("endpoint"), try section.text("region"))
+    streamsEndpoint = try section.given("streamsEndpoint")
     (documents, bucket) = (try section.text("documents"), try section.text("bucket"))
     (table, createsTable) = (try section.text("table"), try section.flag("createTable"))
     (postgres, orders) = (try section.text("postgres"), try section.given("orders"))

@@ -17,7 +17,8 @@ package struct FilingCheck {
 
   package init(_ settings: FilingSettings, files: any FileLookup, _ check: StoreCheck) throws {
     check.result.table = settings.table
-    let service = try ServiceConnection(endpoint: settings.endpoint, region: settings.region)
+    let service = try ServiceConnection(
+      endpoint: settings.endpoint, streamsEndpoint: settings.streamsEndpoint, region: settings.region)
     table = RecordTable(settings.table, service.client)
     self.files = files
     self.check = check

@@ -33,7 +33,8 @@ package final class FilingClerk: Sendable {
 
   package init(_ settings: FilingSettings, logger: Logger) throws {
     let printer = try ReportPrinter(fontPath: settings.font, zone: settings.timeZone)
-    service = try ServiceConnection(endpoint: settings.endpoint, region: settings.region)
+    service = try ServiceConnection(
+      endpoint: settings.endpoint, streamsEndpoint: settings.streamsEndpoint, region: settings.region)
     bucket = try DocumentBucket(settings.bucket, endpoint: settings.documents, region: settings.region, logger: logger)
     filer = ReportFiler(RecordTable(settings.table, service.client), bucket) { try printer.print($0) }
     (table, self.printer, self.logger) = (settings.table, printer, logger)

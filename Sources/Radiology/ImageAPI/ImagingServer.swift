@@ -31,14 +31,15 @@ package final class ImagingServer: Sendable {
   package init(_ settings: ImagingSettings, health: ServiceHealth, registry: inout MetricRegistry, logger: Logger)
     throws
   {
-    let service = try ServiceConnection(endpoint: settings.endpoint, region: settings.region)
+    let service = try ServiceConnection(
+      endpoint: settings.endpoint, streamsEndpoint: settings.streamsEndpoint, region: settings.region)
     let gate = try ServiceGate(service: "medical-imaging", settings.web, connection: service)
     let access = ImageAccess(region: settings.region)
     service.client.declarePolling()
     (self.logger, chores) = (logger, Chores(logger: logger))
     images = try Images(settings, client: service.client, registry: &registry)
     ingest = ImageIngest(images, registry: &registry)
-    let judge = CommitmentJudge(images, registry: &registry)
+    let judge = CommitmentJudge(images, service: service, registry: &registry, logger: logger)
     commitments = CommitmentQueue(images, judge: judge, logger: logger)
     let desk = DIMSEDesk(
       settings: settings, ingest: ingest, gate: gate, access: access,

@@ -55,8 +55,11 @@ package struct ImagingService: ServiceDescriptor {
   package var tables: [ServiceTable] { storage.tables }
 
   package var rights: [TableRight] {
-    storage.rights + [.guardService("medical-imaging"), .importFromBuckets, .writeJobResults("DicomImport")]
-      + (storage.orders.map { [.write($0)] } ?? [])
+    let own: [TableRight] = [
+      .awaitArchive(storage.table), .guardService("medical-imaging"), .importFromBuckets,
+      .writeJobResults("DicomImport"),
+    ]
+    return storage.rights + own + (storage.orders.map { [.write($0)] } ?? [])
   }
 
   package func settings(at place: ServicePlace) -> [ServiceSetting] {

@@ -21,6 +21,7 @@ package struct ImagingSettings: Sendable {
   package static let keys =
     [
       SettingKey("endpoint", .text("URL[,URL…]"), "The DynamoDB API that has the index."),
+      SettingKey.streamsEndpoint,
       SettingKey("region", .text("a region name"), default: "us-east-1", "The region that requests are signed for."),
       SettingKey("documents", .text("http://host:port"), "The S3 API that has the pixels."),
       SettingKey("createTable", .flag, default: "true", "Makes the index if it is missing."),
@@ -32,6 +33,7 @@ package struct ImagingSettings: Sendable {
   package let process: ProcessSettings
   package let web: ListenSettings
   package let endpoint: String
+  package let streamsEndpoint: String?
   package let region: String
   package let documents: String
   package let table: String
@@ -52,6 +54,7 @@ package struct ImagingSettings: Sendable {
     process = try ProcessSettings(section)
     web = try ListenSettings(section)
     (endpoint, region) = (try section.text("endpoint"), try section.text("region"))
+    streamsEndpoint = try section.given("streamsEndpoint")
     (documents, bucket) = (try section.text("documents"), try section.text("bucket"))
     (table, createsTable) = (try section.text("table"), try section.flag("createTable"))
     orders = try section.given("orders")

@@ -2,6 +2,7 @@ internal import DocumentKit
 internal import Environment
 internal import ImageKit
 internal import OS
+internal import ObjectStores
 
 /// Tells whether a sender may delete its copy of an instance. It reads the whole file, and compares its checksum.
 package struct InstanceProof: Sendable {
@@ -50,12 +51,18 @@ package struct InstanceProof: Sendable {
         return .unusable
       }
       _ = try await images.storedFile(of: instance, in: series.place, restores: false)
-      return nil
+      return try await awaitsBackup(instance, in: series.place) ? .unusable : nil
     } catch let error as ObjectStoreError where error.kind != .unavailable {
       return .unusable
     } catch let error where error is ImageRefusal || error is CommandError {
       return .unusable
     }
+  }
+
+  private func awaitsBackup(_ instance: InstanceRow, in place: SeriesPlace) async throws -> Bool {
+    if try await images.bucket.awaitsBackup(of: place.fileKey(instance.value)) { return true }
+    let hasDetailsFile = instance.attachment.isEmpty
+    return hasDetailsFile ? try await images.bucket.awaitsBackup(of: place.detailsKey(instance.value)) : false
   }
 
   private func stored(_ uid: String) async throws -> (InstanceRow, SeriesPlace)? {

@@ -25,7 +25,8 @@ package final class DocumentServer: Sendable {
   package init(_ settings: DocumentSettings, health: ServiceHealth, registry: inout MetricRegistry, logger: Logger)
     throws
   {
-    let service = try ServiceConnection(endpoint: settings.endpoint, region: settings.region)
+    let service = try ServiceConnection(
+      endpoint: settings.endpoint, streamsEndpoint: settings.streamsEndpoint, region: settings.region)
     let documents = Documents(DocumentCatalogue(service.client, table: settings.table), settings)
     (self.settings, client, self.logger) = (settings, service.client, logger)
     gate = try ServiceGate(service: "s3", settings.web, connection: service)

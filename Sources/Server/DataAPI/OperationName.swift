@@ -40,6 +40,7 @@ package enum OperationName: String, CaseIterable, Sendable {
   case restoreTableFromBackup = "RestoreTableFromBackup"
   case restoreTableToPointInTime = "RestoreTableToPointInTime"
   case describeRestore = "DescribeRestore"
+  case awaitArchive = "AwaitArchive"
   case listArchivedTables = "ListArchivedTables"
   case adoptBackups = "AdoptBackups"
   case restoreArchivedUsers = "RestoreArchivedUsers"
@@ -110,6 +111,7 @@ package enum OperationName: String, CaseIterable, Sendable {
   /// Those that DynamoDB does not have.
   private static let own: [OperationName] = [
     .describeRestore, .listArchivedTables, .adoptBackups, .restoreArchivedTable, .restoreArchivedUsers,
+    .awaitArchive,
   ]
 
   /// Of CloudWatch and Application Auto Scaling.

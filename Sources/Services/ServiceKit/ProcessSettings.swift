@@ -27,6 +27,12 @@ package struct ProcessSettings: Sendable {
   }
 }
 
+extension SettingKey {
+  package static let streamsEndpoint = SettingKey(
+    "streamsEndpoint", .text("URL[,URL…]"), default: "none",
+    "The Streams API, if it differs. It is derived for Amazon's public endpoints.")
+}
+
 extension SettingsSection {
   package func given(_ name: String) throws(SettingsError) -> String? { has(name) ? try text(name) : nil }
 }

@@ -87,6 +87,8 @@ package enum TableRight: Sendable {
   /// Also to delete and restore its objects.
   case ownBucket(String)
   case listBackups
+  /// To learn when the writes to this table are in the archive.
+  case awaitArchive(String)
   /// To ask the cluster whether a request to the service with this signing name is allowed.
   case guardService(String)
   case readImages

@@ -33,7 +33,9 @@ struct DocumentUsageCommand: AsyncParsableCommand {
   private func catalogue() throws -> DocumentCatalogue {
     guard target.data != nil || (try? target.folder())?.isLocked() == true, let folder = try target.folder() else {
       let endpoint = target.endpoint ?? DefaultEndpoint.url
-      let service = try ServiceConnection(endpoint: endpoint, region: RequestRegion.name(target.region, endpoint))
+      // It reads no stream, so it needs no endpoint that can be derived.
+      let service = try ServiceConnection(
+        endpoint: endpoint, streamsEndpoint: endpoint, region: RequestRegion.name(target.region, endpoint))
       return DocumentCatalogue(service.client, table: table ?? DocumentSettings.defaultTable)
     }
     let cluster = try target.client()

@@ -36,6 +36,9 @@ struct GatewayOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp("If one endpoint fails, the next is used. \(DefaultEndpoint.help)", valueName: "url[,url…]"))
   var endpoint: String?
+  @Option(
+    help: ArgumentHelp("The Streams API, if it differs. Derived for Amazon's endpoints.", valueName: "url[,url…]"))
+  var streamsEndpoint: String?
   @Option(help: "The department's table. Default: \(RecordTable.defaultName).") var table: String?
   @Option(help: "The region that requests are signed for.") var region: String?
 
@@ -46,7 +49,9 @@ struct GatewayOptions: ParsableArguments {
 
   func open(_ settings: GatewaySettings) throws -> RecordTable {
     let (url, scope) = api(settings)
-    return RecordTable(table ?? settings.table, try ServiceConnection(endpoint: url, region: scope).client)
+    let service = try ServiceConnection(
+      endpoint: url, streamsEndpoint: streamsEndpoint ?? settings.streamsEndpoint, region: scope)
+    return RecordTable(table ?? settings.table, service.client)
   }
 
   /// Runs a command's work once the table is known to be there.

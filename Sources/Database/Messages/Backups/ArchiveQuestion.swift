@@ -7,6 +7,8 @@ public enum ArchiveWait: UInt8, Sendable {
   case cut = 2
   /// The same cut, in the object store.
   case stored = 3
+  /// A checkpoint of all tables with recovery that is newer than the question. Protocol 18 lacks it.
+  case checkpoint = 4
 }
 
 /// The times to which a table can be restored, in milliseconds since 1970. Its retention may make the period shorter.

@@ -46,6 +46,7 @@ extension TableRight {
     case .ownBucket(let name):
       Self.bucket(name, Self.bucketWrites + ["DeleteObject", "AbortMultipartUpload", "RestoreObject"])
     case .listBackups: (["dynamodb:ListBackups"], ["*"])
+    case .awaitArchive(let name): (["dynamodb:DescribeContinuousBackups"], ["arn:aws:dynamodb:*:*:table/\(name)"])
     case .guardService(let name): (["gantry:CheckRequests"], ["arn:aws:\(name):::*"])
     case .importFromBuckets: Self.bucket("*", [])
     case .writeJobResults(let kind): (["s3:PutObject"], ["arn:aws:s3:::*/*-\(kind)-*/*"])

@@ -7,6 +7,7 @@ package import TimeZones
 /// Everything a gateway is told at its start.
 package struct GatewaySettings: Sendable {
   package var endpoint: String?
+  package let streamsEndpoint: String?
   package var region: String?
   package var table: String
   package let documents: String?
@@ -16,6 +17,7 @@ package struct GatewaySettings: Sendable {
   package var timeZone: TimeZoneRules?
   package let process: ProcessSettings
   let awaitsTable: Bool
+  let localUsers: LocalUsers
   let certificate: String?
   let key: String?
   let clientAuthorities: String?
@@ -25,6 +27,7 @@ package struct GatewaySettings: Sendable {
   package static let keys: [SettingKey] =
     [
       SettingKey("endpoint", .text("http://host:port[,…]"), default: "as --endpoint", "The API that it writes to."),
+      SettingKey.streamsEndpoint,
       SettingKey("region", .text("a region name"), default: "as --region", "The region that requests are signed for."),
       SettingKey("table", .text("a table's name"), default: RecordTable.defaultName, "The department's table."),
       SettingKey("documents", .text("http://host:port"), default: "none", "The S3 API that keeps documents."),
@@ -36,6 +39,7 @@ package struct GatewaySettings: Sendable {
       SettingKey(
         "clientAuthorities", .text("a PEM file"), default: "none", "Senders need a certificate that these have signed."),
       SettingKey("insecureListen", .flag, default: "false", "Allows an unprotected listener off loopback."),
+      LocalUsers.key,
       SettingKey(
         "senders", .sections("senders"), default: "everybody", "Who may send. The first entry that fits counts."),
     ] + ProcessSettings.keys(name: "gateway")
@@ -52,11 +56,13 @@ package struct GatewaySettings: Sendable {
       try path.map { try SettingsSection.load(path: $0, keys: Self.keys) }
       ?? SettingsSection.parse("awaitsTable: false", file: "the options", keys: Self.keys)
     (endpoint, region) = (try section.given("endpoint"), try section.given("region"))
+    streamsEndpoint = try section.given("streamsEndpoint")
     (table, listen) = (try section.text("table"), try section.text("listen"))
     documents = try section.given("documents")
     bucket = try FilingService.bucket(section)
     (awaitsTable, insecureListen) = (try section.flag("awaitsTable"), try section.flag("insecureListen"))
     (certificate, key) = (try section.given("certificate"), try section.given("key"))
+    localUsers = try LocalUsers(section)
     clientAuthorities = try section.given("clientAuthorities")
     senders = try section.sections("senders", keys: AllowedSender.keys).map(AllowedSender.init)
     timeZone = try SiteZone.read(section)
@@ -66,6 +72,9 @@ package struct GatewaySettings: Sendable {
       throw section.refusal(of: name, "needs 'certificate'")
     }
   }
+
+  /// Whether other users of this machine are refused. They all have the same address.
+  var checksUser: Bool { clientAuthorities == nil && HostPort(listen).map(localUsers.closes) == true }
 
   /// Anybody can write any name into MSH. Only a certificate or an address says who is sending.
   var isProtected: Bool {

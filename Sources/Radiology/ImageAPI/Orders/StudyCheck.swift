@@ -27,7 +27,8 @@ package struct StudyCheck {
 
   package init(_ settings: ImagingSettings, files: any FileLookup, _ check: StoreCheck) throws {
     check.result.table = settings.table
-    let service = try ServiceConnection(endpoint: settings.endpoint, region: settings.region)
+    let service = try ServiceConnection(
+      endpoint: settings.endpoint, streamsEndpoint: settings.streamsEndpoint, region: settings.region)
     var registry = MetricRegistry()
     let images = try Images(settings, client: service.client, registry: &registry)
     self.images = images

@@ -59,6 +59,7 @@ struct S3Call {
     var headers = withChecksum ? object.checksum?.headers ?? [:] : [:]
     headers["etag"] = object.quotedTag
     if object.content.isEncrypted { headers["x-amz-server-side-encryption"] = "AES256" }
+    if documents.settings.archive != nil, !object.content.hasBackup { headers["x-gantry-backup"] = "pending" }
     if let (ms, rule) = bucket?.lifecycle?.expiry(of: place.key, object, documents.settings.day) {
       headers["x-amz-expiration"] =
         "expiry-date=\"\(CalendarTime(ms: ms).httpDate)\", rule-id=\"\(PercentText.encoded(rule))\""

@@ -43,7 +43,7 @@ package struct ControlDispatcher: ControlResponder {
     case .describeTimeToLive: try TimeToLive.describe(body, exchange)
     case .updateContinuousBackups, .describeContinuousBackups, .createBackup, .describeBackup, .deleteBackup,
       .listBackups, .restoreTableFromBackup, .restoreTableToPointInTime, .describeRestore, .listArchivedTables,
-      .adoptBackups, .restoreArchivedTable, .restoreArchivedUsers:
+      .adoptBackups, .restoreArchivedTable, .restoreArchivedUsers, .awaitArchive:
       try backups.run(body, exchange)
     case .exportTableToPointInTime, .describeExport, .listExports, .importTable, .describeImport, .listImports,
       .startBulkPutItems, .describeBulkOperation, .listBulkOperations, .cancelBulkOperation:

@@ -51,12 +51,20 @@ final class ArchiveQuestions {
     let track: ArchiveTrack? = archiver.tracks.first { $0.table.id == table && $0.phase != .stopping }
     asked.question.askedAtMs = asked.question.askedAtMs ?? archiver.timeMs(now)
     var isWaiting: Bool = catalog.table(table).map { catalog.wantsArchive($0) } ?? false
-    if let track, let askedAtMs: UInt64 = asked.question.askedAtMs {
+    if wait == .checkpoint {
+      isWaiting = !hasCheckpoint(for: asked.question, catalog, now: now)
+    } else if let track, let askedAtMs: UInt64 = asked.question.askedAtMs {
       isWaiting = !track.hasReached(wait, afterMs: askedAtMs)
       if isWaiting { demand(wait, of: track, afterMs: askedAtMs) }
     }
     guard !isWaiting || asked.until <= now else { return nil }
     return ArchiveAnswer(period: track?.period, isWaiting: isWaiting, askedAtMs: asked.question.askedAtMs).answer
+  }
+
+  /// The time comes back from a client. One in the future would hurry every round until then.
+  private func hasCheckpoint(for question: ArchiveQuestion, _ catalog: Catalog, now: Instant) -> Bool {
+    guard let askedAtMs = question.askedAtMs, let nowMs = archiver.timeMs(now), askedAtMs <= nowMs else { return false }
+    return archiver.checkpoints.coverWrites(catalog, beforeMs: askedAtMs)
   }
 
   private func demand(_ wait: ArchiveWait, of track: ArchiveTrack, afterMs: UInt64) {

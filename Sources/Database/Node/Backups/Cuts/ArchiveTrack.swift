@@ -352,6 +352,7 @@ final class ArchiveTrack {
       hasRecovery
         ? stored?.period.latestMs ?? 0 > afterMs && stored?.period.earliestMs == state.restorableSinceMs
         : backups.isEmpty && completed.isEmpty
+    case .checkpoint: fatalError("A checkpoint covers all tables, so no single track is asked for it.")
     }
   }
 }

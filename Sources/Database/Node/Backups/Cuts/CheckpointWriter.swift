@@ -42,14 +42,27 @@ final class CheckpointWriter {
 
   /// Whether the store has everything from before that time. If not, the rest is stored without the usual delay.
   func complete(_ catalog: Catalog, afterMs: UInt64) -> Bool {
+    guard let last = demand(afterMs: afterMs), usersVersion == catalog.sharedRecords.version else { return false }
+    return catalog.tables.filter(catalog.wantsArchive).map(\.archive?.id) == last.archives
+      && archiver.tracks.allSatisfy(\.hasStoredSettings) && catalog.backups.allSatisfy { $0.status == .available }
+  }
+
+  /// As ``complete(_:afterMs:)``, but only for the items of tables with recovery. A backup that is being made does not count.
+  func coverWrites(_ catalog: Catalog, beforeMs: UInt64) -> Bool {
+    guard let last = demand(afterMs: beforeMs) else { return false }
+    let recovered = catalog.tables.filter { $0.definition.pointInTimeRecovery != nil && $0.status != .deleting }
+    return recovered.filter(catalog.wantsArchive).allSatisfy { table in
+      last.archives.contains { $0 == table.archive?.id }
+    }
+  }
+
+  /// Returns the stored checkpoint once it is newer than that time.
+  private func demand(afterMs: UInt64) -> RegionCheckpoint? {
     if afterMs > wantedAfterMs { archiver.rounds.hurry() }
     wantedAfterMs = max(wantedAfterMs, afterMs)
     for track in archiver.tracks { track.demand(.stored, afterMs: afterMs) }
-    guard let last = stored?.checkpoint, last.timeMs > afterMs, usersVersion == catalog.sharedRecords.version else {
-      return false
-    }
-    return catalog.tables.filter(catalog.wantsArchive).map(\.archive?.id) == last.archives
-      && archiver.tracks.allSatisfy(\.hasStoredSettings) && catalog.backups.allSatisfy { $0.status == .available }
+    guard let last = stored?.checkpoint, last.timeMs > afterMs else { return nil }
+    return last
   }
 
   private func dueCheckpoint(atMs: UInt64) -> RegionCheckpoint? {
