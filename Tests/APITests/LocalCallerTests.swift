@@ -1,7 +1,8 @@
 import NIOCore
+import NIOPosix
 import Testing
 
-@testable import HTTPServer
+@testable import OS
 
 /// Tables as the kernel prints them (proc(5)).
 @Suite struct LocalCallerTests {
@@ -22,7 +23,7 @@ import Testing
       #expect(client.owner(to: server, in: table) == 1_000)
       #expect(client.owner(to: try row("127.0.0.1", 8_081), in: table) == nil)
       var firstOneSkipsIt = [Self.head, Self.head, table].makeIterator()
-      #expect(LocalCaller.owner(of: client, to: server) { _ in firstOneSkipsIt.next() } == 1_000)
+      #expect(client.owner(to: server) { _ in firstOneSkipsIt.next() } == 1_000)
     }
 
     /// The kernel shows it as root's, but nobody knows whose it was.
@@ -41,6 +42,26 @@ import Testing
       #expect(try row("127.0.0.1", 49_153).owner(to: try row("127.0.0.1", 8_080), in: table) == 33)
     }
   #endif
+
+  @Test func theKernelNamesOnlyTheUserOfALiveConnection() async throws {
+    let loop = MultiThreadedEventLoopGroup.singleton.next()
+    let listener = try await ServerBootstrap(group: loop).bind(host: "127.0.0.1", port: 0).get()
+    let server = try #require(listener.localAddress)
+    let channel = try await ClientBootstrap(group: loop).connect(to: server).get()
+    let client = channel.localAddress
+    #expect(LocalPeer(at: client, to: server) == .owner)
+    // The kernel answers with the listener, which is no end of a connection.
+    #expect(LocalPeer(at: server, to: try SocketAddress(ipAddress: "127.0.0.1", port: 9)) == .unknown)
+    try await channel.close()
+    #expect(LocalPeer(at: client, to: server) != .owner)
+    try await listener.close()
+  }
+
+  @Test func aCallToLoopbackNeverCountsAsAnotherMachines() throws {
+    let outer = try SocketAddress(ipAddress: "192.0.2.1", port: 49_153)
+    #expect(LocalPeer(at: outer, to: try SocketAddress(ipAddress: "127.0.0.1", port: 9)) == .unknown)
+    #expect(LocalPeer(at: outer, to: try SocketAddress(ipAddress: "192.0.2.2", port: 9)) == .remote)
+  }
 
   @Test func loopbackIsKnownInEveryForm() throws {
     for (ip, isLoopback) in [

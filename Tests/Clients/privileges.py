@@ -2,6 +2,7 @@
 
 import contextlib
 import ctypes
+import os
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -23,6 +24,17 @@ def need(privilege: str, is_granted: bool) -> None:
 def can_run(*prefix: str) -> bool:
     """Whether a command runs behind this prefix."""
     return subprocess.run([*prefix, "true"], capture_output=True, timeout=60).returncode == 0
+
+
+@contextlib.contextmanager
+def other_user() -> Iterator[None]:
+    """The sockets that this process opens meanwhile are those of the user nobody."""
+    need("to act as another user", os.geteuid() == 0 and can_run(*NOBODY))
+    os.seteuid(65534)
+    try:
+        yield
+    finally:
+        os.seteuid(0)
 
 
 @contextlib.contextmanager

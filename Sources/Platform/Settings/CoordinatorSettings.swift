@@ -30,6 +30,7 @@ public struct CoordinatorSettings: Equatable, Sendable {
   public var awaitsIndexRemoval = true
   public var emulation: EmulationSettings = EmulationSettings()
   public var authentication: AuthenticationSettings = AuthenticationSettings()
+  public var localUsers = LocalUsers.owner
   public var audit: AuditSettings?
   /// Nil: backups are refused.
   public var archive: ArchiveSettings?
@@ -87,7 +88,7 @@ public struct CoordinatorSettings: Equatable, Sendable {
         "awaitIndexRemoval", .flag, default: "true",
         "Whether UpdateTable waits until a deleted index is gone. Switch it off if the nodes have indexStatusMs."),
       CommonSettings.enableFaults, CommonSettings.insecureListen, TLSSettings.key, APICertificate.key,
-      corsOriginsKey, allowedHostsKey, timeToLiveIntervalMsKey,
+      LocalUsers.key, corsOriginsKey, allowedHostsKey, timeToLiveIntervalMsKey,
       EmulationSettings.throttlingKey, EmulationSettings.autoScalingKey, EmulationSettings.accessKeysKey,
       EmulationSettings.validationKey, EmulationSettings.slowCallShareKey, EmulationSettings.slowCallTimeKey,
       EmulationSettings.tableChangeKey, EmulationSettings.localKey,
@@ -130,6 +131,7 @@ public struct CoordinatorSettings: Equatable, Sendable {
     awaitsIndexRemoval = try section.flag("awaitIndexRemoval")
     emulation = try EmulationSettings(section)
     authentication = try AuthenticationSettings(coordinator: section)
+    localUsers = try LocalUsers(section)
     quorum = try QuorumSettings.read(section)
     audit = try AuditSettings.read(section)
     archive = try ArchiveSettings.read(section)
@@ -203,7 +205,7 @@ public struct CoordinatorSettings: Equatable, Sendable {
       \(loops == 0 ? "" : "loops: \(loops)\n")callTimeoutMs: \(callTimeoutMs)
       enableFaults: \(enableFaults)
       \(tls?.yaml ?? "")\(apiCertificate?.yaml ?? "")insecureListen: \(insecureListen)
-      corsOrigins: [\(corsOrigins.map(quoted).joined(separator: ", "))]
+      \(localUsers.yaml)corsOrigins: [\(corsOrigins.map(quoted).joined(separator: ", "))]
       allowedHosts: [\(allowedHosts.map(quoted).joined(separator: ", "))]
       timeToLiveIntervalMs: \(timeToLiveIntervalMs)
       awaitIndexRemoval: \(awaitsIndexRemoval)

@@ -1,5 +1,6 @@
 internal import Logging
 internal import NIOCore
+internal import OS
 internal import Telemetry
 
 /// The way in: what one read brought goes to the owner, frame by frame, then the end of the batch.
@@ -40,7 +41,7 @@ extension LinkHandler {
     if isRejected { return finish(.refusedAddress) }
     if faults?.isCut(name) == true { return leave() }
     guard let owner else { return finish(.closedLocally) }
-    switch owner.decide(self, transportClass, peer: peer) {
+    switch refusalOfUser() ?? owner.decide(self, transportClass, peer: peer) {
     case .accept(let delegate): goUp(transportClass, peer, delegate)
     case .ignore: leave()
     case .giveUp(let failure): finish(failure)
@@ -50,6 +51,20 @@ extension LinkHandler {
       exchange.refuse(status: status, reason: reason)
       leave()
     }
+  }
+
+  /// Nodes trust their peers, so without certificates a port on loopback joins only processes of one user.
+  ///
+  /// A dialer checks too: any user may take the port of a stopped node.
+  private func refusalOfUser() -> Decision? {
+    guard options.tls == nil, let channel = context?.channel else { return nil }
+    let listening = dialing == nil ? channel.parent?.localAddress : channel.remoteAddress
+    guard let listening, LocalPeer.isLoopback(listening) else { return nil }
+    let user = LocalPeer(of: channel)
+    if user == .closed { return .giveUp(.closedByPeer) }
+    guard let mismatch = user.mismatch else { return nil }
+    let reason = "\(mismatch); run all nodes and coordinators as one user, or give them 'tls'"
+    return dialing == nil ? .refuse(status: HandshakeStatus.owner, reason: reason) : .giveUp(.notAdmitted(reason))
   }
 
   private func leave() { phase = .leaving }

@@ -39,6 +39,7 @@ public final class BoardServer: Sendable {
     do {
       server = try await WebServer(
         host: address.host, port: address.port, allowedHosts: settings.allowedHosts, tls: tls,
+        servesOtherUsers: settings.logins != nil || !settings.localUsers.closes(address),
         bodyBytesMax: BoardLimits.requestBytesMax, clock: RealClock()
       ) { await site.answer($0) }
     } catch {

@@ -23,6 +23,8 @@ public struct EdgeConfiguration: Sendable {
   public var awaitsNewIndexes = false
   /// Whether new tables start with point-in-time recovery.
   public var backsUp = false
+  /// If false, only the user that runs this process and root are served.
+  public var servesOtherUsers = true
   /// Callers of all regions see the same tables.
   public var ignoresRegions = false
   /// The three regions that can have strong tables, or none.

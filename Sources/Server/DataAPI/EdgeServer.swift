@@ -2,6 +2,7 @@ internal import Catalog
 internal import Coordinator
 package import Environment
 internal import HTTPServer
+internal import Items
 public import NIOCore
 internal import NIOPosix
 internal import Synchronization
@@ -57,6 +58,7 @@ public final class EdgeServer: Sendable {
         hosts: HostPolicy(allowedHosts: configuration.allowedHosts + [configuration.host]),
         cors: CORSPolicy(origins: configuration.corsOrigins), load: load, metrics: httpMetrics,
         seed: UInt64.random(in: .min ... .max))
+      if !configuration.servesOtherUsers { loop.refuseOtherUser = accessDenied }
       let host = makeHost(eventLoop, index)
       host.measurePressure = { [limits = configuration.limits] in Pressure(load, limits) }
       let service = Service(
@@ -88,6 +90,16 @@ public final class EdgeServer: Sendable {
       return HTTPServer.Lane(loop: loop, responder: dispatcher)
     }
     return started.map { EdgeServer($0) }
+  }
+
+  /// The SDKs show its message, and do not try again.
+  private static func accessDenied(_ reason: String) -> HTTPAnswer {
+    var writer = JSONWriter()
+    writer.beginObject()
+    writer.member("__type", "com.amazon.coral.service#AccessDeniedException")
+    writer.member("message", reason)
+    writer.endObject()
+    return HTTPAnswer(status: 400, json: writer.bytes)
   }
 
   private static let pause = TimeAmount.microseconds(100)

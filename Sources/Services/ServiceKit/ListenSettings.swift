@@ -7,6 +7,7 @@ package struct ListenSettings: Sendable {
   package let key: String?
   package let allowedHosts: [String]
   package let insecureListen: Bool
+  package let localUsers: LocalUsers
   /// Empty for a service that lacks the key.
   package let corsOrigins: [String]
 
@@ -17,6 +18,7 @@ package struct ListenSettings: Sendable {
       SettingKey("key", .text("a PEM file"), default: "none", "The certificate's key, if it has its own file."),
       SettingKey("allowedHosts", .texts("names"), default: "[]", "The names that clients call the service by."),
       SettingKey("insecureListen", .flag, default: "false", "Allows an address off loopback without users or TLS."),
+      LocalUsers.key,
     ]
   }
 
@@ -27,6 +29,7 @@ package struct ListenSettings: Sendable {
     self.listen = listen
     (certificate, key) = (try section.given("certificate"), try section.given("key"))
     (allowedHosts, insecureListen) = (try section.texts("allowedHosts"), try section.flag("insecureListen"))
+    localUsers = try LocalUsers(section)
     corsOrigins = section.has("corsOrigins") ? try section.texts("corsOrigins") : []
     try CoordinatorSettings.checkOrigins(corsOrigins, file: section.file)
   }

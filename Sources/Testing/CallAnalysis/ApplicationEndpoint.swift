@@ -24,11 +24,12 @@ public final class ApplicationEndpoint: Sendable {
   ///   - observes: false passes calls on without a record.
   ///   - showsKeys: whether findings name partition keys.
   ///   - explainsTail: whether the report says where the slowest calls spent their time.
+  ///   - isPrivate: refuses other users of this machine. The cluster would take their calls for this user's.
   ///   - gate: answers the calls instead of the coordinators.
   ///   - witness: sees the calls instead of the report.
   package static func start(
     over coordinators: [ProxiedCoordinator], port: Int = 0, observes: Bool = true, showsKeys: Bool = false,
-    explainsTail: Bool = false, gate: CallGate? = nil, witness: CallWitness? = nil
+    explainsTail: Bool = false, isPrivate: Bool = false, gate: CallGate? = nil, witness: CallWitness? = nil
   ) async throws -> ApplicationEndpoint {
     // The second loop runs the detectors, so that no call waits for them.
     let group: MultiThreadedEventLoopGroup = MultiThreadedEventLoopGroup(numberOfThreads: observes ? 2 : 1)
@@ -41,6 +42,7 @@ public final class ApplicationEndpoint: Sendable {
         let proxy = CallProxy(router, recorder, observes: observes)
         (proxy.gate, proxy.witness) = (gate, witness)
         proxy.asksForTimings = explainsTail
+        proxy.isPrivate = isPrivate
         return NIOLoopBound(proxy, eventLoop: loop)
       }.get()
       let listener: any Channel = try await listen(proxy, loop, port: port)

@@ -52,14 +52,15 @@ package struct RecordingRun: Sendable {
       let targets = [ProxiedCoordinator(name: "", region: region, endpoint: api)]
       if let before {
         // Through a proxy, it need not trust the cluster's certificate.
-        let proxy = try await ApplicationEndpoint.start(over: targets, port: port, observes: false)
+        let proxy = try await ApplicationEndpoint.start(
+          over: targets, port: port, observes: false, isPrivate: cluster != nil)
         let end = await UserCommand.shell(before, variables(proxy.url)).run(timeout: nil)
         _ = await proxy.stop(origin: .now)
         guard end.isSuccess else { throw CommandError("--before \(end.text), so nothing was recorded") }
       }
       let observer = Observer(client: client)
       let proxy = try await ApplicationEndpoint.start(
-        over: targets, port: port, witness: { await observer.witness($0) })
+        over: targets, port: port, isPrivate: cluster != nil, witness: { await observer.witness($0) })
       notes("recording at \(proxy.url) until the command ends, or until Ctrl-C")
       let end = await UserCommand(words: command, variables: variables(proxy.url)).run(timeout: nil)
       _ = await proxy.stop(origin: .now)

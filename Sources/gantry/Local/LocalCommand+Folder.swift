@@ -48,6 +48,7 @@ extension LocalCommand {
               timeToLiveIntervalMs: 0
               corsOrigins: \(JSONValue.array(origins.map { .text($0) }).compact)
       imitateLocal: true
+      localUsers: all
       accessKeys: \(sharedDb ? "shared" : "separate")
       nodeSettings:
         journalSegmentBytes: 8388608

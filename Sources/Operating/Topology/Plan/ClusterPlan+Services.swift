@@ -30,7 +30,9 @@ extension ClusterPlan {
     var settings: [ServiceSetting] = [.init("name", entry.name), .init("admin", process.admin)]
     settings += entry.service.settings(at: place)
     settings += [.init("logFormat", topology.logFormat.rawValue), .init("logLevel", topology.logLevel.rawValue)]
-    process.settings = settings.map(\.line).joined()
+    // A foreign server, such as Redis, asks every caller for its password.
+    let servesClients = !entry.kind.ports.isEmpty && !entry.kind.runsServer
+    process.settings = settings.map(\.line).joined() + (servesClients ? topology.localUsers.yaml : "")
     process.details = entry.service.details(at: place)
     return process
   }

@@ -188,6 +188,7 @@ package struct ClusterPlan: Sendable {
     settings.awaitsIndexRemoval = topology.nodeSettings.indexStatusMs == 0
     settings.emulation = topology.emulation
     settings.authentication = topology.authentication
+    settings.localUsers = topology.localUsers
     settings.archive = topology.archive(of: region.name, in: folder)
     settings.backsUp = topology.backsUp
     settings.buckets = topology.buckets(of: region, in: folder)

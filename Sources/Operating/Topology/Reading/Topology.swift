@@ -122,6 +122,7 @@ public struct Topology: Sendable {
   /// The first start makes a master key in the cluster's folder.
   var generatesMasterKey: Bool = false
   public var authentication: AuthenticationSettings = AuthenticationSettings()
+  var localUsers = LocalUsers.owner
   public var requiresTLS: Bool = false
   public var apiCertificate: APICertificate?
   /// Of every coordinator.

@@ -55,6 +55,7 @@ extension Topology {
       residency.append(try ResidencySettings(rule))
     }
     authentication = try AuthenticationSettings(section)
+    localUsers = try LocalUsers(section)
     for kind in ServiceList.all { try add(kind, from: section) }
     generatesMasterKey = (try? section.text("encryption")) == "generated"
     encryption = generatesMasterKey ? nil : try MasterKeySource.read(section)?.absolute
@@ -99,6 +100,7 @@ extension Topology {
       throw section.refusal(of: "regions", "gives one port to two coordinators")
     }
     try checkResidency(section)
+    try checkResidencyTables(section)
     try checkBackup(section)
     try checkStores(section)
   }
@@ -176,7 +178,7 @@ extension Topology {
   private static let optionKeys = [
     tlsKey, APICertificate.key,
     ResidencySettings.listKey, ResidencySettings.keyFileKey, encryptionKey,
-    AuthenticationSettings.key, AuthenticationSettings.staleKey,
+    AuthenticationSettings.key, AuthenticationSettings.staleKey, LocalUsers.key,
     EmulationSettings.throttlingKey, EmulationSettings.autoScalingKey, EmulationSettings.accessKeysKey,
     EmulationSettings.validationKey,
     EmulationSettings.tableChangeKey, EmulationSettings.slowCallShareKey, EmulationSettings.slowCallTimeKey,

@@ -1,6 +1,7 @@
 internal import Environment
 internal import NIOCore
 internal import NIOHTTP1
+internal import OS
 internal import Telemetry
 
 extension HTTPConnection {
@@ -68,6 +69,8 @@ extension HTTPConnection {
 
   /// The answer to a request that ends the connection, or nil.
   private func refusal(of head: HTTPRequestHead) -> HTTPAnswer? {
+    // This comes before the host is allowed, so that no request of another user is taken at once.
+    if let refuse = loop.refuseOtherUser, let reason = peer.refusal { return closing(refuse(reason)) }
     guard head.version.major == 1, head.version.minor <= 1 else {
       return HTTPAnswer(status: 400, text: "Only HTTP/1.0 and HTTP/1.1 are served here.\n")
     }

@@ -1,6 +1,7 @@
 internal import Environment
 internal import NIOCore
 internal import NIOHTTP1
+internal import OS
 internal import Telemetry
 
 /// One client connection: collects requests, keeps their order, bounds what is under way, and writes the answers.
@@ -50,8 +51,7 @@ final class HTTPConnection: ChannelDuplexHandler, RemovableChannelHandler {
   var localAddress: String?
   /// The last `Host` header that was allowed. Clients send the same one each time.
   var allowedHost: String?
-  /// See ``HTTPReply/isCallerTrusted``.
-  var isCallerTrusted: Bool = false
+  lazy var peer = LocalPeer(of: context?.channel)
   var pace: AnswerPace
   /// Complete requests that the responder gets later.
   var heldRequests = CircularBuffer<PartialRequest>()

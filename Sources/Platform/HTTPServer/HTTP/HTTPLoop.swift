@@ -12,6 +12,8 @@ package final class HTTPLoop {
   let cors: CORSPolicy
   let load: ServerLoad
   let metrics: HTTPMetrics
+  /// If set, only the owner and root are served. It makes the answer to others from the reason.
+  package var refuseOtherUser: ((String) -> HTTPAnswer)?
   private(set) var isShuttingDown = false
 
   private var date = HTTPDate()

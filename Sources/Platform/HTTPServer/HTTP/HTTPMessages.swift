@@ -1,6 +1,7 @@
 package import Environment
 package import NIOCore
 package import NIOHTTP1
+internal import OS
 internal import TLS
 
 /// A request whose body has arrived whole.
@@ -98,10 +99,12 @@ package struct HTTPReply {
   /// Whether the client's certificate is that of a member of the cluster; nil if it showed none.
   package var isToMember: Bool? { context.flatMap { MemberTLS.isMember(peerOf: $0.channel) } }
 
-  /// Set by a responder that has checked who owns the connection. HTTP/1.1 remembers it for the connection's next requests.
-  package var isCallerTrusted: Bool {
-    get { if case .slot(let connection, _) = place { connection.isCallerTrusted } else { false } }
-    nonmutating set { if case .slot(let connection, _) = place { connection.isCallerTrusted = newValue } }
+  /// Who has opened its connection. Only the connection's first question goes to the kernel.
+  var peer: LocalPeer {
+    switch place {
+    case .slot(let connection, _): connection.peer
+    case .stream(let connection, _): connection.peer
+    }
   }
 
   package func send(_ answer: HTTPAnswer) {

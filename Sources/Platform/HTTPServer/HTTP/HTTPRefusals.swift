@@ -21,6 +21,9 @@ extension HTTPAnswer {
         + "file, or start the cluster with --allowed-host NAME, or call the server as localhost.\n")
   }
 
+  static let onlyOwner = HTTPAnswer(
+    status: 403, text: "Only the user that runs this process, or root, may ask for this.\n")
+
   static let tls = HTTPAnswer(status: 400, text: "TLS is not spoken on this port: begin the URL with http://.\n")
 
   static func unreadable(_ error: HTTPParserError, _ limits: HTTPLimits) -> HTTPAnswer {

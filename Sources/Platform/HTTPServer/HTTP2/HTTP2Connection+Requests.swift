@@ -2,6 +2,7 @@ internal import CNGHTTP2
 internal import Environment
 internal import NIOCore
 internal import NIOHTTP1
+internal import OS
 internal import Telemetry
 
 extension HTTP2Connection {
@@ -58,6 +59,7 @@ extension HTTP2Connection {
   }
 
   private func refusal(of stream: HTTP2Stream, _ head: HTTPRequestHead) -> HTTPAnswer? {
+    if let refuse = loop.refuseOtherUser, let reason = peer.refusal { return refuse(reason) }
     guard stream.isWithin(loop.limits) else { return .longHead(loop.limits) }
     let hosts = head.headers[canonicalForm: "host"]
     guard hosts.count == 1 else { return HTTPAnswer(status: 400, text: "A request must have exactly one authority.\n") }

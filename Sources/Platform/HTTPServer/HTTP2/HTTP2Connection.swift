@@ -2,6 +2,7 @@ internal import CNGHTTP2
 internal import Environment
 internal import NIOCore
 internal import NIOHTTP1
+internal import OS
 internal import Telemetry
 
 /// One client connection that speaks HTTP/2 with prior knowledge (RFC 9113, section 3.3): many requests at once, answered
@@ -18,6 +19,7 @@ final class HTTP2Connection: ChannelDuplexHandler {
   let responder: any HTTPResponder
   private(set) var context: ChannelHandlerContext?
   private(set) var session: OpaquePointer?
+  lazy var peer = LocalPeer(of: context?.channel)
   var streams: [Int32: HTTP2Stream] = [:]
   /// Requests that the responder has; of streams that are closed too.
   var askedCount = 0

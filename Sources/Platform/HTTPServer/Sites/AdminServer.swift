@@ -2,6 +2,7 @@ public import Environment
 public import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
+internal import OS
 public import TLS
 public import Telemetry
 
@@ -138,20 +139,16 @@ final class AdminResponder: HTTPResponder {
       return reply.send(HTTPAnswer(status: 403, text: "Web pages may not ask for this.\n"))
     }
     let body = Array(request.body.readableBytesView)
-    // The check of the caller takes milliseconds, and coordinators send a message for each write that a rule hides.
-    guard route.method == .post, !reply.isCallerTrusted else { return run(route, body, reply) }
+    guard route.method == .post else { return run(route, body, reply) }
     if let isMember: Bool = reply.isToMember {
       if isMember { return run(route, body, reply) }
       return reply.send(
         HTTPAnswer(status: 403, text: "This certificate may only read; changes need that of a member.\n"))
     }
-    let bound = NIOLoopBound((self, reply), eventLoop: eventLoop)
-    LocalCaller.mayChange(reply.ends, trustsNetwork: trustsNetwork, on: eventLoop) { mayChange in
-      let (responder, reply) = bound.value
-      reply.isCallerTrusted = mayChange
-      if mayChange { return responder.run(route, body, reply) }
-      reply.send(HTTPAnswer(status: 403, text: LocalCaller.refusal))
-    }
+    // Other machines get here only where the operator allowed it (insecureListen).
+    let isTrustedNetwork = trustsNetwork && reply.peer == .remote
+    guard reply.peer == .owner || isTrustedNetwork else { return reply.send(.onlyOwner) }
+    run(route, body, reply)
   }
 
   private func run(_ route: AdminServer.Route, _ body: [UInt8], _ reply: HTTPReply) {

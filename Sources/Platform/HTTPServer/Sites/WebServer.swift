@@ -2,6 +2,7 @@ package import Environment
 internal import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
+internal import OS
 package import TLS
 internal import Telemetry
 
@@ -36,9 +37,11 @@ package struct WebServer: Sendable {
 
   /// - Parameter isPrivate: serves only programs of this process's user, and no browsers.
   /// - Parameter guardsPosts: a POST must come from this process's user, and from a page of this server.
+  /// - Parameter servesOtherUsers: if false, they are told to set `localUsers`.
   package init(
     host: String, port: Int, allowedHosts: [String] = [], tls: ServerTLS? = nil, isPrivate: Bool = false,
-    guardsPosts: Bool = false, bodyBytesMax: Int, clock: any Clock, handler: @escaping Handler
+    guardsPosts: Bool = false, servesOtherUsers: Bool = true, bodyBytesMax: Int, clock: any Clock,
+    handler: @escaping Handler
   ) async throws {
     var limits: HTTPLimits = AdminServer.limits
     limits.bodyBytesMax = bodyBytesMax
@@ -47,7 +50,7 @@ package struct WebServer: Sendable {
     let loop: any EventLoop = MultiThreadedEventLoopGroup.singleton.next()
     let started: EventLoopFuture<HTTPServer> = HTTPServer.start(
       name: "web", host: host, port: port, allowedHosts: allowedHosts, tls: tls, eventLoop: loop, clock: clock,
-      limits: limits, registry: &registry
+      limits: limits, registry: &registry, servesOtherUsers: servesOtherUsers
     ) { WebResponder(loop: loop, isPrivate: isPrivate, guardsPosts: guardsPosts, handler: handler) }
     server = try await started.get()
   }
@@ -74,22 +77,24 @@ private final class WebResponder: HTTPResponder {
     let request: WebRequest = WebRequest(
       method: received.method.rawValue, path: String(received.path), body: Array(received.body.readableBytesView),
       headers: received.head.headers)
+    if let refusal = refusal(of: request, reply) { return reply.send(refusal) }
     let bound: NIOLoopBound<HTTPReply> = NIOLoopBound(reply, eventLoop: loop)
-    let serve: @Sendable (Bool) -> Void = { [loop, handler] isAllowed in
-      Task {
-        let answer: HTTPAnswer = isAllowed ? await handler(request) : HTTPAnswer(status: 403, text: LocalCaller.refusal)
-        loop.execute { bound.value.send(answer) }
-      }
+    Task { [loop, handler] in
+      let answer: HTTPAnswer = await handler(request)
+      loop.execute { bound.value.send(answer) }
     }
-    if guardsPosts, received.method == .POST {
+  }
+
+  private func refusal(of request: WebRequest, _ reply: HTTPReply) -> HTTPAnswer? {
+    if guardsPosts, request.method == "POST" {
       guard let host: String = request.header("host"), request.header("origin") == "http://\(host)" else {
-        return reply.send(HTTPAnswer(status: 403, text: "Only this server's own page may ask for this.\n"))
+        return HTTPAnswer(status: 403, text: "Only this server's own page may ask for this.\n")
       }
-      return LocalCaller.mayChange(reply.ends, trustsNetwork: false, on: loop, serve)
+      return reply.peer == .owner ? nil : .onlyOwner
     }
-    guard isPrivate else { return serve(true) }
-    guard request.header("origin") == nil, request.header("sec-fetch-site") == nil else { return serve(false) }
-    LocalCaller.mayChange(reply.ends, on: loop, serve)
+    guard isPrivate else { return nil }
+    guard request.header("origin") == nil, request.header("sec-fetch-site") == nil else { return .onlyOwner }
+    return reply.peer == .owner || reply.peer == .remote ? nil : .onlyOwner
   }
 
   func mayAnswerAtLength(to head: HTTPRequestHead) -> Bool { true }

@@ -4,6 +4,7 @@ internal import HL7
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
+internal import OS
 package import Records
 internal import Senders
 internal import Settings
@@ -114,6 +115,7 @@ package final class GatewayServer: Sendable {
 
   private func serve(_ connection: SenderChannel) async {
     let address: String = connection.channel.remoteAddress?.ipAddress ?? ""
+    let refusal: String? = settings.checksUser ? LocalPeer(of: connection.channel).refusal : nil
     let count: Int = connections.add(1, ordering: .relaxed).newValue
     defer { connections.subtract(1, ordering: .relaxed) }
     do {
@@ -123,7 +125,7 @@ package final class GatewayServer: Sendable {
         var framer: MLLPFramer = MLLPFramer()
         for try await buffer: ByteBuffer in inbound {
           for event: MLLPFramer.Event in framer.take(Array(buffer.readableBytesView)) {
-            try await answer(event, from: address, on: connection.channel)
+            try await answer(refusal.map { .foreign(reason: $0) } ?? event, from: address, on: connection.channel)
           }
         }
       }

@@ -13,6 +13,7 @@ struct DIMSEAssociation: Sendable {
   private static let jsonBytesMax = 16 << 20
 
   private let address: String
+  private let otherUserRefusal: String?
   private let desk: DIMSEDesk
   private let places: DIMSEPlaces
   private var logger: Logger
@@ -21,7 +22,8 @@ struct DIMSEAssociation: Sendable {
   /// It has had its response, and waits for its report.
   private var commitment: CommitmentRequest?
 
-  init(from address: String, desk: DIMSEDesk, places: DIMSEPlaces, logger: Logger) {
+  init(from address: String, otherUserRefusal: String?, desk: DIMSEDesk, places: DIMSEPlaces, logger: Logger) {
+    self.otherUserRefusal = otherUserRefusal
     (self.address, self.desk, self.places, self.logger) = (address, desk, places, logger)
     self.logger[metadataKey: "from"] = "\(address)"
   }
@@ -78,7 +80,8 @@ struct DIMSEAssociation: Sendable {
     logger[metadataKey: "aeTitle"] = "\(titles[0])"
     do {
       let admitted = try await desk.admit(
-        title: titles[0], calling: titles[1], accessKey: accessKey, secret: secret, from: address)
+        title: titles[0], calling: titles[1], accessKey: accessKey, secret: secret, from: address,
+        otherUserRefusal: otherUserRefusal)
       guard places.take() else { throw CommandError("too many associations are open (associationsMax)") }
       peer = admitted
       return desk.worklist == nil ? ["ok"] : ["ok", "orders"]

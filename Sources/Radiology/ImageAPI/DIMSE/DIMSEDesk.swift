@@ -22,13 +22,20 @@ struct DIMSEDesk: Sendable {
 
   var needsProtection: Bool { !settings.dicom.address.isLoopback && !settings.web.insecureListen }
 
+  /// Whether other users of this machine need a key. Any of them could send the title of a listed sender.
+  var checksUser: Bool {
+    settings.web.localUsers.closes(settings.dicom.address) && settings.dicom.clientAuthorities == nil
+  }
+
   /// - Parameter accessKey: empty if the sender gave none.
-  func admit(title: String, calling calledTitle: String, accessKey: String, secret: String, from address: String)
-    async throws -> DIMSEPeer
-  {
+  /// - Parameter otherUserRefusal: if set, only a user's key admits the sender.
+  func admit(
+    title: String, calling calledTitle: String, accessKey: String, secret: String, from address: String,
+    otherUserRefusal: String?
+  ) async throws -> DIMSEPeer {
     let (port, isSecure) = (settings.dicom, settings.web.certificate != nil)
     let entries = port.senders.filter { $0.matches(title: title, address: address) }
-    if !entries.isEmpty {
+    if !entries.isEmpty, otherUserRefusal == nil {
       let sender = ServiceCaller(sender: title, address: address, isSecure: isSecure)
       try await gate.perform("Associate", as: sender) { _ in }
       return DIMSEPeer(
@@ -42,14 +49,14 @@ struct DIMSEDesk: Sendable {
     let needsUser = !port.senders.isEmpty || (needsProtection && port.clientAuthorities == nil)
     do {
       let isUser = try await gate.perform("Associate", as: caller) { pass in
-        if needsUser, pass.principal == nil { throw Self.stranger }
+        if needsUser || otherUserRefusal != nil, pass.principal == nil { throw Self.stranger }
         return pass.principal != nil
       }
       // A site that lets a whole network store has not thereby let it read its patients.
       return DIMSEPeer(
         caller: caller, title: title, calledTitle: calledTitle, mayUseWorklist: isUser || port.address.isLoopback)
     } catch let error as WebError where error.status == 403 {
-      throw Self.stranger
+      throw otherUserRefusal.map { WebError.denied($0) } ?? Self.stranger
     }
   }
 

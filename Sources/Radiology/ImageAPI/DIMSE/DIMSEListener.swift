@@ -40,6 +40,10 @@ struct DIMSEListener: Sendable {
     }
   }
 
+  static func peer(of socket: Int32) -> LocalPeer {
+    LocalPeer(at: address(of: socket, by: getpeername), to: address(of: socket, by: getsockname))
+  }
+
   private static func address(
     of socket: Int32, by ask: (Int32, UnsafeMutablePointer<sockaddr>?, UnsafeMutablePointer<socklen_t>?) -> Int32
   ) -> SocketAddress? {

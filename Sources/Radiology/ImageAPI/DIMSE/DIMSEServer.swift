@@ -40,7 +40,9 @@ struct DIMSEServer: Sendable {
   }
 
   private func take(_ socket: Int32, from address: String) {
-    let association = DIMSEAssociation(from: address, desk: desk, places: associations, logger: logger)
+    let refusal = desk.checksUser ? DIMSEListener.peer(of: socket).refusal : nil
+    let association = DIMSEAssociation(
+      from: address, otherUserRefusal: refusal, desk: desk, places: associations, logger: logger)
     guard connections.take() else { return association.log(fault: "too many connections are open") }
     let receiver = Result { try receivers.hand(over: socket) }
     Task {

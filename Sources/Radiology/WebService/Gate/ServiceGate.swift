@@ -10,6 +10,9 @@ package import Streams
 
 /// Decides which requests are served. Users, policies, the audit trail and error rules stay in the coordinators.
 package struct ServiceGate: Sendable {
+  /// Why the connection of this task is served only with a user's key. Nil if it needs none.
+  @TaskLocal static var otherUserRefusal: String?
+
   /// Its name in signatures and policies.
   let service: String
   let settings: ListenSettings
@@ -34,7 +37,7 @@ package struct ServiceGate: Sendable {
   var isSecure: Bool { settings.certificate != nil }
 
   /// Whether every request may pass without a question.
-  package var isOpen: Bool { authority.isOpen && !needsUsers }
+  package var isOpen: Bool { authority.isOpen && !needsUsers && Self.otherUserRefusal == nil }
 
   /// Waits until a coordinator answers the service's questions.
   package func prepare(logger: Logger) async throws {

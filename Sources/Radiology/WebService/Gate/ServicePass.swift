@@ -86,7 +86,9 @@ package final class ServicePass {
   private func requireCaller(of verdict: AccessVerdict) throws {
     switch verdict.caller {
     case .verified: return
-    case .anybody: if gate.needsUsers { throw WebError.denied("This address needs a cluster with authentication.") }
+    case .anybody:
+      if gate.needsUsers { throw WebError.denied("This address needs a cluster with authentication.") }
+      if let reason = ServiceGate.otherUserRefusal { throw WebError.denied(reason) }
     case .unknownKey: throw WebError(403, "InvalidAccessKeyId", "The access key or its token is unknown or revoked.")
     case .expiredToken: throw WebError(400, "ExpiredToken", "The provided token has expired.")
     case .unsigned, .wrongSignature: throw WebError.wrongSignature

@@ -35,7 +35,7 @@ package struct WebListener: Sendable {
     configuration.httpDecoder = .init(maxHeaderFieldSize: headBytesMax, maxHeaderListSize: headBytesMax)
     let http = HTTP1Channel(responder: responder, configuration: configuration)
     let server = Server(
-      childChannelSetup: SecuredChannel(http: http, tls: tls),
+      childChannelSetup: SecuredChannel(http: http, tls: tls, checksUser: gate.settings.localUsers.closes(listen)),
       configuration: .init(address: .hostname(listen.host, port: listen.port)),
       onServerRunning: { announce("\(scheme)://\(HostPort(host: listen.host, port: $0.localAddress?.port ?? 0))") },
       eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: logger)
@@ -49,11 +49,15 @@ package struct WebListener: Sendable {
 private struct SecuredChannel: ServerChildChannel {
   let http: HTTP1Channel
   let tls: ServerTLS?
+  let checksUser: Bool
 
   func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<HTTP1Channel.Value> {
     channel.eventLoop.makeCompletedFuture { try tls?.install(on: channel) }
       .flatMap { _ in http.setup(channel: channel, logger: logger) }
   }
 
-  func handle(value: HTTP1Channel.Value, logger: Logger) async { await http.handle(value: value, logger: logger) }
+  func handle(value: HTTP1Channel.Value, logger: Logger) async {
+    let refusal = checksUser ? LocalPeer(of: value.channel).refusal : nil
+    await ServiceGate.$otherUserRefusal.withValue(refusal) { await http.handle(value: value, logger: logger) }
+  }
 }

@@ -145,13 +145,13 @@ public struct CoordinatorProcess {
     configuration.names = ProcessNames(settings)
     if let resets = lanes.resets { configuration.reset = { await resets.reset() } }
     configuration.backsUp = settings.backsUp
+    configuration.servesOtherUsers = settings.authentication.isRequired || !settings.localUsers.closes(address)
     configuration.imitatesLocal = settings.emulation.imitatesLocal
     configuration.awaitsNewIndexes = settings.emulation.imitatesLocal && settings.awaitsIndexRemoval
     configuration.ignoresRegions = settings.emulation.imitatesLocal && !settings.emulation.separatesAccessKeys
     let access: AccessControl? = try AccessControl(
       settings: settings, auditor: audit, registry: &registry, logger: logger)
-    let claimant = ArchiveClaimant(cluster: settings.cluster, nodes: settings.nodes, settingsPath: path)
-    let place = settings.archive?.claimed(by: claimant)
+    let place = settings.claimedArchive(settingsPath: path)
     let archive: (any ObjectStore)? = place.map { openArchive($0, laterKey: archiveKeyInFile) }
     var backups = BackupService(store: archive, policiesOfRecord: access?.policiesOfRecord)
     if settings.backsUp, regions != nil { backups.coversReplicasSinceMs = lanes.regionClock.wallTimeMs }
@@ -175,7 +175,8 @@ public struct CoordinatorProcess {
       tableChangeMs: configuration.tableChangeMs, registry: &registry, logger: logger)
     do {
       return try EdgeServer.start(
-        configuration, group: group, clock: lanes.regionClock, registry: &registry, controlPlane: control,
+        configuration, group: group, clock: lanes.regionClock, registry: &registry,
+        controlPlane: ProtectionCheck(settings, laterKey: archiveKeyInFile, next: control),
         regions: regions, interceptor: lanes.interceptor, tracer: spans, makeGate: access?.makeGate, tls: tls?.api,
         onFull: {
           logger.warning(

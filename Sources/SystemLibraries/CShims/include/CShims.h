@@ -26,4 +26,12 @@ void gantry_begin_writeback(int descriptor);
 /// Asks Linux 6.12 or later to run the calling thread soon after it wakes, for short turns. Its share of the processor stays.
 void gantry_prefer_short_turns(void);
 
+#define GANTRY_SOCKET_CLOSED (-1)
+#define GANTRY_SOCKET_MISSING (-2)
+#define GANTRY_NO_SOCKET_LOOKUP (-3)
+
+/// The uid of the TCP socket at `own` that is connected to `peer`, or one of the three values above. Both are a `sockaddr`
+/// of one family. Never waits, and takes the same time however many sockets are open.
+int64_t gantry_socket_owner(const void *own, const void *peer);
+
 #endif

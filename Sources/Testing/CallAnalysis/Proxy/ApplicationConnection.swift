@@ -1,5 +1,6 @@
 internal import NIOCore
 internal import NIOHTTP1
+internal import OS
 
 /// One connection of the application. The pipeline hands it one request at a time.
 final class ApplicationConnection: ChannelInboundHandler {
@@ -20,6 +21,8 @@ final class ApplicationConnection: ChannelInboundHandler {
   func channelActive(context: ChannelHandlerContext) {
     guard proxy.connections.count < ApplicationLimits.connectionsMax else { return context.close(promise: nil) }
     proxy.connections[ObjectIdentifier(self)] = context.channel
+    guard proxy.isPrivate, LocalPeer(of: context.channel) != .owner else { return }
+    refusal = .error(.badRequest, "AccessDeniedException", "Only the user that started this endpoint may call it.")
   }
 
   func channelInactive(context: ChannelHandlerContext) {

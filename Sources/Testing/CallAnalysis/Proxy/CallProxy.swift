@@ -15,6 +15,8 @@ final class CallProxy {
   var observes: Bool
   /// Whether it asks the cluster where the time of each call goes.
   var asksForTimings = false
+  /// Whether it refuses other users of this machine.
+  var isPrivate = false
 
   private static let timingHeader = "x-gantry-timing"
 

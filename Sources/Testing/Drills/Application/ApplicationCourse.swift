@@ -28,8 +28,9 @@ struct ApplicationCourse: Sendable {
     }
     let endpoint: ApplicationEndpoint = try await .start(
       over: coordinators(in: view), port: drill.application.port, showsKeys: drill.application.showsKeys,
-      explainsTail: true)
-    let side: ApplicationEndpoint = try await .start(over: coordinators(in: view), observes: false)
+      explainsTail: true, isPrivate: !cluster.isOwn)
+    let side: ApplicationEndpoint = try await .start(
+      over: coordinators(in: view), observes: false, isPrivate: !cluster.isOwn)
     let course: ApplicationCourse = ApplicationCourse(
       drill: drill, cluster: cluster, http: HTTPClient(authorities: nil), endpoint: endpoint,
       variables: environment.variables(endpoint: endpoint.url),

@@ -1,46 +1,6 @@
 internal import Bytes
 internal import Glibc
 internal import NIOCore
-internal import NIOPosix
-internal import OS
-
-/// Who may change a process through its admin port: over loopback only the user that runs it, and root. These are the ones
-/// who could also read its files or send it signals.
-enum LocalCaller {
-  static let refusal = "Only the user that runs this process, or root, may ask for this.\n"
-
-  /// Answers on the event loop. The kernel's tables may be long, so a thread for blocking work reads them.
-  ///
-  /// - Parameter ends: the addresses of the connection; nil where it is gone.
-  static func mayChange(
-    _ ends: (client: SocketAddress, server: SocketAddress)?, trustsNetwork: Bool = true, on eventLoop: any EventLoop,
-    _ completion: @escaping @Sendable (Bool) -> Void
-  ) {
-    guard let ends else { return completion(false) }
-    // Other machines get here only where the operator allowed it (insecureListen).
-    guard SocketRow.isLoopback(ends.client) else { return completion(trustsNetwork) }
-    guard let client = SocketRow(ends.client), let server = SocketRow(ends.server) else { return completion(false) }
-    NIOThreadPool.singleton.runIfActive(eventLoop: eventLoop) { owner(of: client, to: server) }
-      .whenComplete { result in
-        switch result {
-        case .success(let owner): completion(owner == 0 || owner == geteuid())
-        case .failure: completion(false)
-        }
-      }
-  }
-
-  /// A reading can skip a row while other sockets close, so one miss proves nothing.
-  static func owner(of client: SocketRow, to server: SocketRow, read: (String) -> String? = { Files.text($0) })
-    -> UInt32?
-  {
-    for _ in 0..<3 {
-      for path in ["/proc/self/net/tcp", "/proc/self/net/tcp6"] {
-        if let owner = client.owner(to: server, in: read(path) ?? "") { return owner }
-      }
-    }
-    return nil
-  }
-}
 
 /// One end of a TCP connection as the kernel writes it in `/proc/net/tcp` and `/proc/net/tcp6` (proc(5)).
 struct SocketRow: Equatable {
@@ -87,6 +47,16 @@ struct SocketRow: Equatable {
     let mapped: [UInt8] = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xFF, 0xFF]
     if bytes == Array(repeating: 0, count: 15) + [1] { return true }
     return bytes.count == 4 ? bytes[0] == 127 : bytes.starts(with: mapped) && bytes[12] == 127
+  }
+
+  /// A reading can skip a row while other sockets close, so one miss proves nothing.
+  func owner(to server: SocketRow, read: (String) -> String? = { Files.text($0) }) -> UInt32? {
+    for _ in 0..<3 {
+      for path in ["/proc/self/net/tcp", "/proc/self/net/tcp6"] {
+        if let owner = owner(to: server, in: read(path) ?? "") { return owner }
+      }
+    }
+    return nil
   }
 
   /// The user whose socket is this end of the connection to `server`, by such a table. Nil where it has none: a socket
