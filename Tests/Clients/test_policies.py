@@ -295,6 +295,25 @@ def test_a_resource_policy_grants_denies_and_can_be_recovered_from(clinic: Clini
     until(lambda: error(clinic.ann, scan) is None)
 
 
+def test_what_cannot_take_effect_is_refused(clinic: Clinic, tmp_path: pathlib.Path) -> None:
+    foreign = rule(resource=TABLES.replace("000000000000", "111122223333") + "charts", effect="Deny")
+    path = tmp_path / "pasted.json"
+    path.write_text(document(rule(), foreign))
+    for words in ["policy", "check", str(path)], ["users", "update", "ann", "--policy", str(path), *clinic.data]:
+        refused = attempt(*words)
+        assert refused.returncode == 1 and "account 111122223333" in refused.stderr, refused.stderr
+    assert code(outcome(lambda: clinic.limited(foreign))) == "MalformedPolicyDocument"
+    stranger = document(rule("dynamodb:Scan", effect="Deny", Principal={"AWS": "111122223333"}))
+    answer = outcome(clinic.ann.put_resource_policy, ResourceArn=TABLES + "charts", Policy=stranger)
+    assert "account 111122223333" in answer["Error"]["Message"]
+    answer = outcome(clinic.ann.update_table, **CHARTS, SSESpecification={"Enabled": True})
+    assert "would encrypt nothing" in answer["Error"]["Message"]
+
+
+def test_the_policies_of_the_packages_can_take_effect() -> None:
+    gantry("policy", "check", *map(str, (ROOT / "deploy/policies").glob("*.json")))
+
+
 def test_resource_policies_have_revisions_without_authentication(client: Any) -> None:
     name, missing = create(client), "PolicyNotFoundException"
     table = client.describe_table(TableName=name)["Table"]

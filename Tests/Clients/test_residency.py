@@ -9,7 +9,7 @@ from botocore.exceptions import ClientError
 from test_members import TWO_REGIONS, Cluster, site  # noqa: F401
 from waiting import until
 
-RULE: str = "residency: [{table: patients, region: eu-west-1, drop: [name], mask: [phone]}]\n"
+RULE: str = "residency: [{table: patients, unlistedTable: true, region: eu-west-1, drop: [name], mask: [phone]}]\n"
 THREE_REGIONS = TWO_REGIONS.replace("tables:", """\
   - {name: us-west-2, shards: 1, replication: 1, nodes: [{name: w1}], coordinators: [{name: c3, loops: 1}]}
 tables:""")

@@ -171,7 +171,8 @@ extension RealProcesses {
           return "  - {name: \(name), shards: 2, replication: 1, nodes: [{name: \(short)-n1}], "
             + "coordinators: [{name: \(short)-c1, loops: 1}]}\n"
         }.joined()
-        + "residency:\n  - {table: things, region: eu-west-1, drop: [secret], hash: [ssn], mask: [name]}\n"
+        + "residency:\n  - {table: things, unlistedTable: true, region: eu-west-1, drop: [secret], hash: [ssn], "
+        + "mask: [name]}\n"
         + "residencyKeyFile: \(keyFile)\n"
     }
 

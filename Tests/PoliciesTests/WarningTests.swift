@@ -43,4 +43,30 @@ struct WarningTests {
     let text = PolicyWarnings.of([loose, try stored("reader")]).joined()
     for part in ["lets a batch", "dynamodb:atributes", "account 111122223333"] { #expect(text.contains(part)) }
   }
+
+  @Test(arguments: [
+    (#""Action":"s3:GetObjectVersion","Resource":"*""#, "s3:getobjectversion"),
+    (#""NotAction":"dynamodb:Delte*","Resource":"*""#, "dynamodb:delte*"),
+    (#""Action":"*","Resource":"arn:aws:dynamodb:*:111122223333:table/a""#, "account 111122223333"),
+    (#""Action":"*","Resource":"arn:aws-cn:dynamodb:*:*:table/a""#, "partition aws-cn"),
+    (#""Action":"*","Resource":"arn:aws:dynamo:*:*:table/a""#, "resource of dynamo"),
+    (#""Action":"*","Resource":"*","Condition":{"StringEquals":{"aws:SourceVpc":"v"}}"#, "aws:sourcevpc"),
+    (#""Action":"*","Resource":"*","Condition":{"StringEquals":{"aws:PrincipalAccount":"7"}}"#, "account 7"),
+  ])
+  func aRuleThatCannotTakeEffectIsRefused(members: String, cause: String) throws {
+    let document = try policy(#""Effect":"Deny","# + members)
+    let error = #expect(throws: PolicyError.self) { try document.requireEffect() }
+    #expect(error?.description.contains(cause) == true)
+  }
+
+  @Test(arguments: ["StartFHIRExportJobWithGet", "StartFHIRExportJobWithPost"])
+  func aDenyOfTheExportJobCoversTheExportOperation(action: String) throws {
+    func isAllowed(by document: PolicyDocument) -> Bool {
+      PolicyPrincipal(.user("ann"), id: "id", tags: [:], policies: [document])
+        .decide(PolicyRequest(action: "healthlake:" + action, resource: "*", origin: origin)).isAllowed
+    }
+    let job = #""Action":"healthlake:StartFHIRExportJob","Resource":"*""#
+    #expect(try !isAllowed(by: policy(everything(), #""Effect":"Deny","# + job)))
+    #expect(try !isAllowed(by: policy(#""Effect":"Allow","# + job)))
+  }
 }

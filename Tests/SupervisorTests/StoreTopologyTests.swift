@@ -41,7 +41,10 @@ import Testing
     ("archive: {}", "either folder or endpoint"), ("archive: {endpoint: 'http://127.0.0.1:9'}", "needs a bucket"),
     ("archive: {folder: a, bucket: b}", "belongs to an S3 endpoint"),
     ("buckets: {endpoint: 'http://user:secret@127.0.0.1:9'}", "without a user"),
-    ("buckets: {folder: a}\nresidency: [{region: eu-west-1, table: abc, drop: [a]}]", "give each region its own"),
+    (
+      "buckets: {folder: a}\nresidency: [{region: eu-west-1, table: abc, unlistedTable: true, drop: [a]}]",
+      "give each region its own"
+    ),
   ])
   func aWrongPlaceIsRefused(text: String, cause: String) {
     let error: SettingsError? = #expect(throws: SettingsError.self) { try topology(text) }

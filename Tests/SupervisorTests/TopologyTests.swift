@@ -211,7 +211,7 @@ import Testing
   }
 
   @Test func residencyRulesReachEveryNodesFile() throws {
-    let text = residency("{table: tab, region: eu-west-1, otherwise: drop, keep: [n], mask: [m]}")
+    let text = residency("{table: tab, unlistedTable: true, region: eu-west-1, otherwise: drop, keep: [n], mask: [m]}")
     let topology = try Topology.parse(text, source: "t.yaml")
     var ports = PortPlan(former: nil)
     let state = ClusterState(
@@ -240,6 +240,7 @@ import Testing
     ("{table: tab, region: eu-west-1, drops: [x]}", "did you mean 'drop'?"),
     ("{table: tab, region: eu-west-1, drop: [x]}, {table: tab, region: us-east-1, drop: [x]}", "leaves no region"),
     ("{table: tab, region: eu-west-1, drop: [x]}, {table: tab, region: eu-west-1, drop: [y]}", "has two rules"),
+    ("{table: tap, region: eu-west-1, drop: [x]}", "add 'unlistedTable: true'"),
     ("{table: tab, region: eu-west-1, drop: [PK]}", "withholds the attribute 'PK' of tab, which is a key"),
   ])
   func residencyRulesThatCannotBeAreRefused(rules: String, message: String) {
@@ -248,16 +249,6 @@ import Testing
       + "AttributeDefinitions: [{AttributeName: PK, AttributeType: S}]}]"
     let refusal = refusal(of: residency(rules, more: table))
     #expect(refusal?.contains(message) == true, "\(refusal ?? "taken")")
-  }
-
-  @Test func aResidencyRuleForAnUnknownTableGivesAWarning() throws {
-    let table: String =
-      "tables: [{TableName: library, KeySchema: [{AttributeName: PK, KeyType: HASH}], "
-      + "AttributeDefinitions: [{AttributeName: PK, AttributeType: S}]}]"
-    let rules: String = "{table: library, region: eu-west-1, drop: [x]}, {table: libary, region: eu-west-1, drop: [x]}"
-    let warnings: [String] = try Topology.parse(residency(rules, more: table), source: "t.yaml").residencyWarnings
-    try #require(warnings.count == 1)
-    #expect(warnings[0].contains("the table 'libary'") && warnings[0].hasSuffix("Did you mean 'library'?"))
   }
 
   @Test func anUnknownNameListsTheBuiltInOnes() {

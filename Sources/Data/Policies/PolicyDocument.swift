@@ -41,6 +41,15 @@ public final class PolicyDocument: Sendable {
     self.name = name
   }
 
+  /// Reads a new policy, and refuses one with a rule that cannot take effect.
+  public static func proposed(_ text: String, kind: Kind, name: String, unwraps: Bool = true) throws(PolicyError)
+    -> PolicyDocument
+  {
+    let document = try PolicyDocument(Array(text.utf8), kind: kind, name: name, unwraps: unwraps)
+    try document.requireEffect()
+    return document
+  }
+
   /// The statements that cover the action and may cover the resource, whoever asks.
   func candidates(_ action: String, _ resource: String, _ evaluation: PolicyEvaluation) -> [PolicyStatement] {
     let key: String = action + " " + resource

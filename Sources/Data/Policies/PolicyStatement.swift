@@ -39,8 +39,16 @@ public final class PolicyStatement: Sendable, CustomStringConvertible {
   public var description: String { "statement \(number)\(sid.map { " (\($0))" } ?? "") of \(policy)" }
 
   func covers(action: String, _ evaluation: PolicyEvaluation) -> Bool {
-    let text: [UInt8] = Array(action.lowercased().utf8)
-    return actions.entries.contains { $0.matches(text, evaluation) } != actions.isInverted
+    let name: String = action.lowercased()
+    let isListed: Bool = lists(name, evaluation)
+    if actions.isInverted { return !isListed }
+    guard !isListed, !allows, let general = PolicyActions.generalName(of: name) else { return isListed }
+    return lists(general, evaluation)
+  }
+
+  private func lists(_ action: String, _ evaluation: PolicyEvaluation) -> Bool {
+    let text: [UInt8] = Array(action.utf8)
+    return actions.entries.contains { $0.matches(text, evaluation) }
   }
 
   func covers(resource: String, _ evaluation: PolicyEvaluation) -> Bool {

@@ -15,7 +15,10 @@ public struct ResidencySettings: Hashable, Sendable {
   public var mask: [String]
 
   public static let keys = [
-    SettingKey("table", .text("a table's name"), "The table's name. A rule with a mistyped name protects nothing."),
+    SettingKey("table", .text("a table's name"), "The table's name."),
+    SettingKey(
+      "unlistedTable", .flag, default: "false",
+      "Whether clients or --tables create the table. Otherwise a topology must list it under 'tables'."),
     SettingKey(
       "region", .text("a region name"),
       "The restricted region. It can neither receive nor write the withheld attributes."),

@@ -18,7 +18,7 @@ struct CheckPolicyCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "check", abstract: "Finds errors in policies, and ways to bypass their key conditions.",
     discussion: """
-      Exits with 1 for an error, and with 99 for warnings.
+      Exits with 1 for an error or a rule that cannot take effect, and with 99 for warnings.
       Examples:
         gantry policy check patient.json reports.json
         gantry policy check table.json --kind resource
@@ -32,7 +32,8 @@ struct CheckPolicyCommand: ParsableCommand {
     guard let use = PolicyDocument.Kind(rawValue: kind) else {
       throw ValidationError("--kind takes identity, resource or trust.")
     }
-    let warnings: [String] = PolicyWarnings.of(try files.map { try PolicyDocument.read($0, use) })
+    let documents = try files.map { try PolicyDocument.proposed(TextFile.read($0), kind: use, name: $0) }
+    let warnings: [String] = PolicyWarnings.of(documents)
     if json {
       Terminal.raw(JSONValue.members(["warnings": .array(warnings.map { .text($0) })]).serialized + [0x0A])
     } else {

@@ -24,6 +24,9 @@ struct PolicyCondition: Sendable {
   /// Its own key, and those of its variables.
   var keys: [String] { [key] + templates.flatMap(\.variables) }
 
+  /// The values of an operator on strings or ARNs.
+  var texts: [String] { literals.map { String(decoding: $0, as: UTF8.self) }.sorted() + templates.map(\.text) }
+
   mutating func add(_ element: PolicyElement, hasVariables: Bool) throws(PolicyError) {
     let text: String = try element.scalar()
     let isVariable: Bool = hasVariables && text.contains("${")

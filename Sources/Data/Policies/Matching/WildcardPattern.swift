@@ -11,6 +11,11 @@ struct WildcardPattern: Sendable {
     bytes = text.utf8.map { $0 == UInt8(ascii: "*") ? Self.anyRun : $0 == UInt8(ascii: "?") ? Self.anyCharacter : $0 }
   }
 
+  var text: String {
+    let written = bytes.map { $0 == Self.anyRun ? UInt8(ascii: "*") : $0 == Self.anyCharacter ? UInt8(ascii: "?") : $0 }
+    return String(decoding: written, as: UTF8.self)
+  }
+
   /// Only the latest `*` is ever extended. So it takes at most as many steps as the product of the two lengths.
   func matches(_ text: [UInt8], _ evaluation: PolicyEvaluation) -> Bool {
     let (patternEnd, textEnd): (Int, Int) = (bytes.count, text.count)

@@ -2,7 +2,7 @@
 public enum PolicyActions {
   static let prefix: String = "dynamodb:"
 
-  private static let known = names(
+  static let known = names(
     """
     AdoptBackups ListArchivedTables RestoreArchivedTable RestoreArchivedUsers
     BatchGetItem BatchWriteItem BulkPutItems CancelBulkOperation ConditionCheckItem CreateBackup CreateGlobalTable
@@ -34,7 +34,7 @@ public enum PolicyActions {
     ListGlobalTables ListImports ListStreams ListTables PurchaseReservedCapacityOfferings RestoreTableFromBackup
     """)
 
-  private static func names(_ text: String) -> Set<Substring> {
+  static func names(_ text: String) -> Set<Substring> {
     Set(text.lowercased().split(whereSeparator: \.isWhitespace))
   }
 

@@ -1,7 +1,7 @@
 import Catalog
 public import Messages
 
-/// What could bring a table back.
+/// What could bring a table back, and which protections it shows.
 public struct TableBackups: Equatable, Sendable {
   public var id: TableID
   public var name: String
@@ -13,6 +13,9 @@ public struct TableBackups: Equatable, Sendable {
   public var restorableAgeMs: UInt64?
   /// Of its newest complete backup.
   public var backupAgeMs: UInt64?
+  /// It has an `SSESpecification`.
+  public var showsEncryption: Bool
+  public var hasPolicy: Bool
 }
 
 extension Node {
@@ -28,7 +31,9 @@ extension Node {
         id: table.id, name: table.name, hasRecovery: hasRecovery,
         isRestorable: hasRecovery && table.archive?.restorableSinceMs != nil,
         restorableAgeMs: tracks[table.id]?.first?.period.map { age($0.latestMs) },
-        backupAgeMs: backups[table.id]?.filter { $0.table.name == table.name }.map { age($0.createdAtMs) }.min())
+        backupAgeMs: backups[table.id]?.filter { $0.table.name == table.name }.map { age($0.createdAtMs) }.min(),
+        showsEncryption: table.definition.details.encryptionKey != nil,
+        hasPolicy: !table.definition.details.policies.isEmpty)
     }
   }
 }

@@ -16,6 +16,8 @@ package struct BackupAge: Sendable {
   var isStalled = false
   /// False in a stand-in for DynamoDB Local, where nobody misses a backup.
   var isWanted = true
+  var showsEncryption = false
+  var hasPolicy = false
 
   static let backupDaysMax = 7
   static let header = ["TABLE", "REGION", "RECOVERY", "NEWEST MOMENT", "NEWEST BACKUP", "ARCHIVE BEHIND"]
@@ -39,7 +41,8 @@ package struct BackupAge: Sendable {
         recovery: table["recovery"]?.text.flatMap(Recovery.init) ?? .off,
         restorableAgeMs: table["restorableAgeMs"]?.integer, backupAgeMs: table["backupAgeMs"]?.integer,
         lagMs: own.compactMap { $0["ageMs"]?.integer }.max() ?? 0,
-        isStalled: own.contains { $0["stalled"]?.bool == true })
+        isStalled: own.contains { $0["stalled"]?.bool == true },
+        showsEncryption: table["showsEncryption"]?.bool == true, hasPolicy: table["hasPolicy"]?.bool == true)
     }
   }
 

@@ -109,6 +109,7 @@ public struct StatusReader: Sendable {
     if let folder, backups.contains(where: { !$0.isMissing }) {
       status.serviceWarnings += folder.coverageWarnings(description)
     }
+    status.serviceWarnings += folder?.pretences(of: backups, in: description) ?? []
     status.backups = Severity.allCases.flatMap { severity in backups.filter { $0.severity == severity } }
     status.postgresBackup = folder.flatMap { PostgresBackupAge($0) }
     status.certificates = CertificateExpiry.all(of: asked.processes, metrics: await metrics)

@@ -1,14 +1,17 @@
 internal import Settings
 
 extension Topology {
-  /// A rule with a mistyped table name protects nothing. It cannot be refused, because clients may create the table later.
-  package var residencyWarnings: [String] {
+  /// A rule with a mistyped table name would protect nothing, and nobody would see that.
+  func checkResidencyTables(_ section: SettingsSection) throws(SettingsError) {
     let known: [String] = tables.map(\.name)
-    return residency.filter { !known.contains($0.table) }.map { (rule: ResidencySettings) -> String in
-      let hint: String = NearestName.of(rule.table, among: known).map { " Did you mean '\($0)'?" } ?? ""
-      return
-        "warning: the residency rule for \(rule.region) names the table '\(rule.table)', which is not in the topology. "
-        + "It protects only a table of exactly this name.\(hint)"
+    for rule in try section.sections("residency", keys: ResidencySettings.keys) {
+      let table = try rule.text("table")
+      guard !known.contains(table), try !rule.flag("unlistedTable") else { continue }
+      let hint = NearestName.of(table, among: known).map { "did you mean '\($0)'? " } ?? ""
+      throw rule.refusal(
+        of: "table",
+        "is '\(table)', which is not among 'tables', so the residency rule may protect nothing; \(hint)"
+          + "If clients or --tables create that table, add 'unlistedTable: true' to the rule")
     }
   }
 }

@@ -18,7 +18,7 @@ extension StoredPrincipal {
         guard policies.removeValue(forKey: name) != nil else { throw .invalid("\(path) has no policy \(name).") }
         continue
       }
-      do { policies[name] = try PolicyDocument(Array(text.utf8), kind: .identity, name: name).text } catch {
+      do { policies[name] = try PolicyDocument.proposed(text, kind: .identity, name: name).text } catch {
         throw .invalid("\(error)")
       }
     }
@@ -26,7 +26,7 @@ extension StoredPrincipal {
 
   mutating func changeTrust(by request: UserRequest) throws(AccessError) {
     if let text: String = try request.text("Trust") {
-      do { trust = try PolicyDocument(Array(text.utf8), kind: .trust, name: "trust").text } catch {
+      do { trust = try PolicyDocument.proposed(text, kind: .trust, name: "trust").text } catch {
         throw .invalid("\(error)")
       }
     }

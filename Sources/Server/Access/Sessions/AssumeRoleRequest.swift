@@ -42,7 +42,7 @@ struct AssumeRoleRequest {
       throw .invalid("Policy takes up to 2048 bytes.")
     }
     do {
-      return try PolicyDocument(Array(text.utf8), kind: .identity, name: "session", unwraps: false).text
+      return try PolicyDocument.proposed(text, kind: .identity, name: "session", unwraps: false).text
     } catch {
       throw .invalid("\(error)", stsCode: "MalformedPolicyDocument")
     }

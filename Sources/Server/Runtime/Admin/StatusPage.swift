@@ -57,6 +57,7 @@ enum StatusPage {
       "id": .integer(table.id.rawValue), "table": .text(table.name),
       "recovery": .text(table.isRestorable ? "on" : table.hasRecovery ? "starting" : "off"),
       "restorableAgeMs": .clamped(table.restorableAgeMs), "backupAgeMs": .clamped(table.backupAgeMs),
+      "showsEncryption": .bool(table.showsEncryption), "hasPolicy": .bool(table.hasPolicy),
     ])
   }
 

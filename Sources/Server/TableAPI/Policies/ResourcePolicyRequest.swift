@@ -59,6 +59,14 @@ package struct ResourcePolicyRequest {
     return policy
   }
 
+  /// Throws if a rule of a new policy cannot take effect. What DynamoDB refuses too is left to ``proposed(_:ofStream:)``.
+  package static func requireEffect(_ text: String) throws(APIError) {
+    guard let policy = try? document(text),
+      policy.refusalByDynamoDB(ofStream: false) == nil || policy.refusalByDynamoDB(ofStream: true) == nil
+    else { return }
+    do throws(PolicyError) { try policy.requireEffect() } catch { throw .invalid("Invalid policy document: \(error)") }
+  }
+
   var missing: APIError {
     guard let stream else { return .notFound(table: table) }
     return APIError(.resourceNotFound, "Requested resource not found: Stream: \(stream) not found for Table: \(table)")
