@@ -1,18 +1,22 @@
 """`gantry cluster restore` after every disk is gone."""
 
+import contextlib
+import datetime
 import json
 import pathlib
 import shlex
 import shutil
 import subprocess
+import time
 from collections.abc import Iterator
 from typing import Any
 
 import pytest
 from backed_up import active, attempt, backup, items, keys, protect, put, recovery, report, store
 from clusters import BINARY, gantry
-from emulation import Cluster, Json, create, started
+from emulation import Cluster, Json, create, outcome, started
 from on_disk import files
+from test_policies import document, rule
 from waiting import until
 
 TOPOLOGY = """
@@ -37,6 +41,8 @@ tables:
     StreamSpecification: {StreamEnabled: true, StreamViewType: NEW_AND_OLD_IMAGES}
 sink: {table: orders}
 """
+PLAIN = MIRRORED.replace("sink: {table: orders}\n", "")
+running = contextlib.contextmanager(started)
 
 
 @pytest.fixture
@@ -69,11 +75,13 @@ def test_tables_settings_replicas_and_backups_come_back(cluster: Cluster) -> Non
     for table in "protected", create(client, "dropped"):
         protect(client, table)
     protect(abroad, "protected")
-    for table in "protected", "dropped", "seeded", create(client, "bare"):
+    for table in "protected", "dropped", "seeded", create(client, "bare"), create(client, "saved"):
         put(client, table, "a", "b")
     arn: str = backup(client, "seeded")
     put(client, "seeded", "after the backup")
-    client.delete_table(TableName="dropped")
+    backup(client, "saved", "last")
+    for table in "dropped", "saved":
+        client.delete_table(TableName=table)
     until(lambda: keys(abroad, "protected") == ["a", "b"])
     store(abroad, "protected")
     store(client, "protected")
@@ -88,7 +96,7 @@ def test_tables_settings_replicas_and_backups_come_back(cluster: Cluster) -> Non
     assert [(table["table"], table["source"], table["items"]) for table in done["tables"]] == [
         ("protected", "recovery", 2), ("seeded", "backup", 2),
     ]
-    assert [(table["table"], "was deleted" in table["reason"]) for table in done["notRestored"]] == [("dropped", True)]
+    assert [table["table"] for table in done["notRestored"] if "was deleted" in table["reason"]] == ["dropped", "saved"]
     assert "NOT restored" in done["note"]
     kept: list[pathlib.Path] = list((cluster.data / "n2").glob("data.discarded-*"))
     assert cluster_id(cluster) != old_id and len(kept) == 1
@@ -103,9 +111,57 @@ def test_tables_settings_replicas_and_backups_come_back(cluster: Cluster) -> Non
     assert keys(client, "protected") == ["a", "b"] and items(abroad, "protected") == items(client, "protected")
 
     listed: list[Json] = client.list_backups(BackupType="ALL")["BackupSummaries"]
-    assert [entry["BackupName"] for entry in listed] == ["nightly", "dropped$DeletedTableBackup"]
+    assert [entry["BackupName"] for entry in listed] == ["nightly", "last", "dropped$DeletedTableBackup"]
     assert report(cluster, "backup", "verify", "--backup", arn, "--expect-unchanged")["items"] == 2
     assert {table["status"] for table in report(cluster, "cluster", "restore")["tables"]} == {"exists"}
+    advised: list[str] = shlex.split(done["notRestored"][1]["reason"].split(": gantry ")[1])
+    assert report(cluster, *advised)["items"] == 2
+
+
+def test_an_earlier_time_has_its_own_settings_and_the_newest_policies(tmp_path_factory: pytest.TempPathFactory) -> None:
+    def expiry(table: str) -> str | None:
+        return client.describe_time_to_live(TableName=table)["TimeToLiveDescription"].get("AttributeName")
+
+    with running(tmp_path_factory, PLAIN) as cluster:
+        client = cluster.client()
+        create(client, "visits")
+        arn: str = active(client, "visits")["TableArn"]
+        put(client, "orders", "a", born={"N": str(int(time.time()) - 60)})
+        protect(client, "orders")
+        protect(client, "visits")
+        client.update_time_to_live(TableName="visits", TimeToLiveSpecification={"Enabled": True, "AttributeName": "end"})
+        store(client, "visits")
+        before: str = datetime.datetime.now(datetime.UTC).isoformat(timespec="milliseconds")
+        store(client, "orders")
+        client.update_table(TableName="visits", GlobalSecondaryIndexUpdates=[{"Delete": {"IndexName": "byGroup"}}])
+        active(client, "visits")
+        client.put_resource_policy(ResourceArn=arn, Policy=document(rule("dynamodb:Scan", arn, "Deny", Principal="*")))
+        topology: pathlib.Path = cluster.data.parent / "topology.yaml"
+        topology.write_text(PLAIN + "    TimeToLiveSpecification: {Enabled: true, AttributeName: born}\n")
+        cluster.command("up", "--detach")
+        until(lambda: keys(client, "orders") == [])
+
+        done: Json = report(cluster, "cluster", "restore", "--discard-nodes", "--time", before)
+        client = Cluster(cluster.data).client()
+        assert [line for line in done["missing"] if line.startswith("orders") and "Expiry is off" in line], done
+        cluster.command("up", "--detach")
+        assert (expiry("orders"), expiry("visits"), keys(client, "orders")) == (None, "end", ["a"])
+        assert active(client, "visits")["GlobalSecondaryIndexes"][0]["IndexName"] == "byGroup"
+        assert "Deny" in client.get_resource_policy(ResourceArn=arn)["Policy"]
+
+
+def test_only_a_test_cluster_pretends_to_protect(tmp_path_factory: pytest.TempPathFactory) -> None:
+    encrypted: Json = {"SSESpecification": {"Enabled": True}}
+    guarded: Json = {"ResourcePolicy": document(rule("dynamodb:Scan", effect="Deny", Principal="*"))}
+    with running(tmp_path_factory, PLAIN) as cluster:
+        backup(cluster.client(), create(cluster.client(), "shown", **encrypted, **guarded))
+        assert sum("only pretends" in line for line in cluster.command("status")["warnings"]) == 2
+        (cluster.data.parent / "topology.yaml").write_text("backup: true" + PLAIN)
+        report(cluster, "cluster", "restore", "--discard-nodes")
+        client = Cluster(cluster.data).client()
+        assert active(client, "shown")["SSEDescription"]["Status"] == "ENABLED"
+        for settings, cause in (encrypted, "would encrypt nothing"), (guarded, "would not be enforced"):
+            assert cause in outcome(lambda settings=settings: create(client, **settings))["Error"]["Message"]
 
 
 def test_a_replica_is_not_filled_without_its_residency_rule(restricted: Cluster) -> None:
@@ -118,7 +174,9 @@ def test_a_replica_is_not_filled_without_its_residency_rule(restricted: Cluster)
     forgetful: pathlib.Path = own.with_name("forgetful.yaml")
     forgetful.write_text(TOPOLOGY)
 
-    refused: Any = attempt(restricted, "cluster", "restore", "--discard-nodes", *BOTH, "--topology", str(forgetful))
+    words: list[str] = ["cluster", "restore", "--discard-nodes", *BOTH, "--topology", str(forgetful)]
+    assert "--without residency" in attempt(restricted, *words).stderr
+    refused: Any = attempt(restricted, *words, "--without", "residency")
     assert refused.returncode == 1 and "had a residency rule for eu-west-1" in refused.stdout
     assert abroad.list_tables()["TableNames"] == []
 
@@ -152,12 +210,12 @@ def test_a_time_before_every_copy_or_an_unreadable_archive_changes_nothing(clust
     folders = [cluster.data / node / "data" for node in ("n1", "n2")]
     before = [files(folder) for folder in folders]
     locked = attempt(cluster, "cluster", "restore", "--discard-nodes", *BOTH)
-    assert locked.returncode == 1 and "cannot be read" in locked.stderr, locked.stderr
+    assert locked.returncode == 1 and "of the archive is damaged" in locked.stderr, locked.stderr
     assert not list(cluster.data.glob("*/data.*"))
     assert all(before) and [files(folder) for folder in folders] == before
     for folder in folders:
         shutil.rmtree(folder)
-    assert "holds archived tables" in attempt(cluster, "cluster", "up", "--detach", "--port", "0").stderr
+    assert "the nodes have no data" in attempt(cluster, "cluster", "up", "--detach", "--port", "0").stderr
 
 
 def test_nothing_is_restored_into_a_cluster_without_the_encryption_asked_for(mirrored: Cluster) -> None:
@@ -173,7 +231,7 @@ def test_up_names_a_dropped_protection_and_forgets_a_refused_topology(tmp_path: 
     nodes: str = "regions: [{name: us-east-1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]\n"
     texts: dict[str, str] = {
         "guarded": "encryption: generated\ntls: required\n",
-        "keyless": f"encryption: {{masterKeyFile: {tmp_path / 'other.key'}}}\n",
+        "keyless": f"encryption: {{masterKeyFile: {tmp_path / 'other.key'}}}\ntls: required\n",
         "plain": "encryption: generated\n",
     }
     (tmp_path / "other.key").write_text("0123456789abcdef" * 4)
@@ -194,8 +252,8 @@ def test_up_names_a_dropped_protection_and_forgets_a_refused_topology(tmp_path: 
     assert up("guarded").returncode == 0
     assert "wrong master key" in up("keyless").stderr
     again: subprocess.CompletedProcess[str] = up(None)
-    assert again.returncode == 0 and "https://" in again.stdout and "switches off" not in again.stderr, again.stderr
-    assert "switches off what the last start used: tls" in up("plain").stderr
+    assert again.returncode == 0 and "https://" in again.stdout, again.stderr
+    assert "--without tls" in up("plain").stderr
 
 
 def test_a_restored_cluster_starts_again_before_its_mirror_is_rebound(mirrored: Cluster) -> None:

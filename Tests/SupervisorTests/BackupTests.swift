@@ -31,6 +31,16 @@ struct BackupTests {
     #expect(chosen(old, backup, new, at: 0) == [])
   }
 
+  @Test func aBackupCountsOnlyUntilItsTableWasDeleted() {
+    let backup: ArchivedCopy = copy("backup", 3...3) {
+      $0.isBackup = true
+      $0.tableDeleted = BackupTime(milliseconds: 6)
+    }
+    #expect(chosen(backup) == [] && chosen(backup, at: 6) == [])
+    #expect(chosen(backup, at: 5) == ["backup"])
+    #expect(chosen(backup, copy("again", 7...9)) == ["again"])
+  }
+
   @Test func recoveryThatWasSwitchedOffCountsOnlyForItsOwnTime() {
     let off: ArchivedCopy = copy("off", 1...5) { $0.isSwitchedOff = true }
     #expect(chosen(off) == [] && chosen(off, at: 3) == ["off"])

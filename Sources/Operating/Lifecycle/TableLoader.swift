@@ -56,16 +56,32 @@ struct TableLoader: Sendable {
       try await calls.drop(table.name)
       return try await make(table, &record)
     }
+    let isTakenOver = known == nil && !isFirst && found.key == table.key
     let changes = TableChanges(
-      to: table, from: found, former: known?.table, arn: description["TableArn"]?.text ?? "",
+      to: isTakenOver ? keepingExpiry(of: found, in: table) : table, from: found, former: known?.table,
+      arn: description["TableArn"]?.text ?? "",
       source: topology.source(of: table.name))
     let isDone = try await carryOut(changes, on: table.name)
     var rows = known?.rows ?? .settled
     if found.key == table.key { rows = try await fillLater(table, known, isUnfinished: isUnfinished) }
     var settled = changes.settled
+    if isTakenOver { settled.expiry = table.expiry }
     if !isDone { settled.expiry = (known?.table ?? found).expiry }
     record.note(settled, rows)
     try record.save(folder)
+  }
+
+  /// A restore or a client made this table. The topology's expiry may be the very mistake that the restore has undone.
+  private func keepingExpiry(of found: TopologyTable, in table: TopologyTable) -> TopologyTable {
+    guard let attribute = table.expiry, attribute != found.expiry else { return table }
+    let specification = ShellWord.quoted("Enabled=true,AttributeName=\(attribute)")
+    progress(
+      "\(table.name) gets no expiry by \(attribute), because a restore or a client made it without. If its items are to "
+        + "expire: aws dynamodb update-time-to-live --table-name \(table.name) --time-to-live-specification "
+        + "\(specification) --endpoint-url \(calls.client.endpoints[0])")
+    var kept = table
+    kept.expiry = found.expiry
+    return kept
   }
 
   /// - Returns: false where a change of the expiry has to wait: a coordinator takes one in an interval.

@@ -23,6 +23,10 @@ package struct ArchivedCopy: Equatable, Sendable {
   var endsAtCheckpoint = false
   /// A table of this name exists, and has none of this copy's resource policies.
   var lacksPolicies = false
+  /// When the table was deleted after this backup.
+  var tableDeleted: BackupTime?
+  /// When time to live was switched on or off last.
+  var expiryChanged: BackupTime?
 
   /// - Parameter listing: the answer of `ListArchivedTables`.
   package static func all(in listing: JSONValue, of region: String) -> [ArchivedCopy] {
@@ -39,7 +43,9 @@ package struct ArchivedCopy: Equatable, Sendable {
           replicas: entry["Replicas"]?.elements?.compactMap { $0["RegionName"]?.text } ?? [],
           tableID: entry["TableId"]?.text,
           replicaIDs: entry["Replicas"]?.elements?.compactMap { $0["TableId"]?.text } ?? [],
-          endsAtCheckpoint: entry["Checkpoint"] != nil, lacksPolicies: entry["LacksPolicies"]?.bool == true)
+          endsAtCheckpoint: entry["Checkpoint"] != nil, lacksPolicies: entry["LacksPolicies"]?.bool == true,
+          tableDeleted: BackupTime(seconds: entry["TableDeleted"]?.double),
+          expiryChanged: BackupTime(seconds: entry["ExpiryChanged"]?.double))
       }
     }
   }
@@ -82,9 +88,14 @@ package struct ArchivedCopy: Equatable, Sendable {
 
   /// Nil if it tells nothing of that time.
   private func seen(at time: BackupTime?) -> ArchivedCopy? {
+    var copy: ArchivedCopy = self
+    if let tableDeleted, tableDeleted <= time ?? tableDeleted {
+      copy.latest = tableDeleted
+      copy.isDeleted = true
+      return copy
+    }
     guard let time, time < latest else { return isSwitchedOff ? nil : self }
     guard earliest <= time else { return nil }
-    var copy: ArchivedCopy = self
     (copy.latest, copy.isDeleted) = (time, false)
     return copy
   }

@@ -24,9 +24,16 @@ package struct OmittedTable: Equatable, Sendable {
     let off: BackupTime? = own.filter { $0.isSwitchedOff && $0.latest <= time ?? $0.latest }.map(\.latest).max()
     if let newest, off ?? newest.latest <= newest.latest {
       return "it was deleted at \(newest.latest). If it was restored or made again, the new table is not in the "
-        + "archive. For the old one, see: gantry backup list --table \(newest.table)"
+        + "archive. \(wayBack(own))"
     }
     return off.map { "its point-in-time recovery was switched off at \($0), and it has no backup" }
       ?? onlyLater
+  }
+
+  /// The name is another one, because the topology may have made the table anew.
+  private static func wayBack(_ own: [ArchivedCopy]) -> String {
+    guard let backup = own.filter(\.isBackup).max(by: { $0.latest < $1.latest }) else { return "It has no backup." }
+    let arn = "arn:aws:dynamodb:\(backup.region):000000000000:table/\(backup.table)/backup/\(backup.id)"
+    return "For the old one: gantry backup restore --region \(backup.region) --backup \(arn) --to \(backup.table).old"
   }
 }

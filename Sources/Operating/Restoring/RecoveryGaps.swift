@@ -1,3 +1,4 @@
+internal import Admin
 internal import Client
 internal import Items
 
@@ -28,8 +29,24 @@ struct RecoveryGaps {
     report.miss(
       restored.filter { $0.isBackup && $0.region == region }.map(\.table), in: region,
       "items and policies are those of its backup. Later changes are missing, also its part of later transactions.")
+    await addExpiries(of: restored.filter { $0.region == region }, &report)
     addUnsentWrites(of: restored, &report)
     addMoments(of: restored.filter { !$0.isBackup && ($0.region == region || $0.replicas.contains(region)) }, &report)
+  }
+
+  private func addExpiries(of restored: [ArchivedCopy], _ report: inout RecoveryReport) async {
+    let calls = TableCalls(client: survey.client(region).client)
+    for copy in restored {
+      guard let changed = copy.expiryChanged, changed > copy.latest else { continue }
+      var state: String
+      do {
+        let attribute = try await calls.expiry(of: copy.table)
+        state = attribute.map { "Items expire by '\($0)' again" } ?? "Expiry is off"
+      } catch {
+        state = "The result is not known: \(error)"
+      }
+      report.miss([copy.table], in: region, "the change of its time to live at \(changed) is undone. \(state).")
+    }
   }
 
   private func addRefills(among tables: [RecoveryReport.Table], _ report: inout RecoveryReport) {

@@ -12,8 +12,12 @@ package struct ArchiveListing: Sendable {
   private let tables: [ArchivedTable]
   private let backups: [Backup]
   private let checkpoints: [RegionCheckpoint]
+  /// The times at which tables with backups were deleted, by their names.
+  private var deletions: [String: UInt64] = [:]
   private let damaged: [String]
   private let hasUsers: Bool
+  /// Nil if they cannot be read. That must not hide the tables.
+  private let erasures: [String]?
   /// The time that all tables can be restored to in place of the one asked for.
   private let commonMs: UInt64?
 
@@ -24,7 +28,9 @@ package struct ArchiveListing: Sendable {
     backups = try archive.backups()
     damaged = try archive.damagedBackups() + archive.damagedArchives()
     hasUsers = try !ArchivedUsers(in: archive).records.isEmpty
+    erasures = try? archive.erasures()
     commonMs = try? archive.commonTime(of: tables, atMs: atMs)
+    for name in Set(backups.map(\.table.name)) { deletions[name] = try archive.deletionMs(of: name, by: checkpoints) }
   }
 
   /// The members `Archives` and `Backups` of the answer, read without a cluster. Blocks.
@@ -38,6 +44,8 @@ package struct ArchiveListing: Sendable {
       writeCopies(in: service.region, service.target.catalog, &writer)
       writer.structures("DamagedBackups", damaged) { $1.member("Id", $0) }
       writer.flag("HasUsers", hasUsers)
+      writer.structures("Erasures", erasures ?? []) { $1.member("Entry", $0) }
+      writer.flag("LacksErasures", erasures == nil)
       writer.moment("CommonTime", commonMs == UInt64(Int64.max) ? nil : commonMs)
       writer.structures("LastTables", checkpoints.first?.tables ?? []) { $1.member("TableName", $0) }
       writer.structures("OtherRegions", service.otherRegions) { region, writer in
@@ -55,6 +63,7 @@ package struct ArchiveListing: Sendable {
       writer.moment("Earliest", archived.earliestMs)
       writer.moment("Latest", archived.latestMs)
       writer.moment("Checkpoint", archived.commonMs(by: checkpoints))
+      writer.moment("ExpiryChanged", archived.table.definition.details.timeToLiveChangedAtMs)
       write(archived.table, in: region, catalog, &writer)
     }
     writer.structures("Backups", backups) { backup, writer in
@@ -62,6 +71,7 @@ package struct ArchiveListing: Sendable {
       writer.flag("Deleted", backup.kind == .system)
       writer.moment("Earliest", backup.createdAtMs)
       writer.moment("Latest", backup.createdAtMs)
+      writer.moment("TableDeleted", deletions[backup.table.name].flatMap { $0 > backup.createdAtMs ? $0 : nil })
       write(backup.table, in: region, catalog, &writer)
     }
   }

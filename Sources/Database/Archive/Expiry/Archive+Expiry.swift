@@ -39,6 +39,8 @@ private struct ExpiryRun {
   var needed: [ArchiveID: NeededObjects] = [:]
   /// The lists of cuts that tokens name.
   var lists: Set<String> = []
+  /// The folders for the deletions of tables that have backups.
+  var deletions: Set<String> = []
 
   mutating func run(keeping tokens: [String]) throws {
     try pinBackups()
@@ -49,12 +51,21 @@ private struct ExpiryRun {
         continue
       }
     }
+    guard catalog.tables.contains(where: { $0.createdAtMs + Backup.systemRetentionMs <= nowMs }) else { return }
     try sweepCheckpoints()
+    try sweepDeletions()
+  }
+
+  /// The note of a deletion matters only beside a backup of that table.
+  private mutating func sweepDeletions() throws {
+    var listing = Listing(archive, ObjectNames.deletions)
+    while let object = try listing.next() {
+      if !deletions.contains(where: { object.name.hasPrefix($0) }) { try delete(object) }
+    }
   }
 
   /// Each leader leaves its last one. They stay as long as the archives of a lost cluster.
   private mutating func sweepCheckpoints() throws {
-    guard catalog.tables.contains(where: { $0.createdAtMs + Backup.systemRetentionMs <= nowMs }) else { return }
     var listing = Listing(archive, ObjectNames.checkpoints)
     _ = try listing.next()
     while let object = try listing.next() {
@@ -79,6 +90,7 @@ private struct ExpiryRun {
           if Plants.planted == .expiryIgnoresBackups { continue }
         #endif
         needed[id, default: NeededObjects()].pin(manifest.cut)
+        deletions.insert(ObjectNames.deletions(of: manifest.backup.table.name))
       } catch let error as ArchiveError where error.kind == .damaged || error.kind == .newerFormat {
         needed[id, default: NeededObjects()].isEverything = true
       }

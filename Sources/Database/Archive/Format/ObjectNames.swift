@@ -1,4 +1,5 @@
 import Bytes
+import Digests
 public import Messages
 
 /// The names of objects. Numbers are hexadecimal with a fixed width, and each name ends with a checksum.
@@ -11,6 +12,7 @@ public import Messages
 /// archives/ARCHIVE/shards/SHARD/changes/GROUPS/THROUGH-AFTER-…  changes
 /// backups/BACKUP/TERM-ARCHIVE-…                                 the manifest of a backup
 /// checkpoints/LAST-…                                            a time that all tables have reached
+/// deletions/TABLE/LAST-…                                        when a table with only backups was deleted
 /// users/…                                                       sealed users, roles and keys
 /// ```
 /// Groups keep folders small. `FIRST`, `LAST` and `TERM` are inverted, so that a store lists the newest first.
@@ -18,6 +20,7 @@ enum ObjectNames {
   static let archives: String = "archives/"
   static let backups: String = "backups/"
   static let checkpoints = "checkpoints/"
+  static let deletions = "deletions/"
   static let users = "users/"
   /// Comes after every name that has the same beginning.
   static let beyond: String = "~"
@@ -39,6 +42,15 @@ enum ObjectNames {
   }
 
   static func checkpoint(atMs: UInt64) -> String { "\(checkpoints)\((timeMax - min(atMs, timeMax)).digits(12))-" }
+
+  /// A table's name need not be a valid name of a folder, so its digest stands for it.
+  static func deletions(of table: String) -> String {
+    deletions + SHA256.hash(Array(table.utf8)).prefix(16).map { UInt64($0).digits(2) }.joined() + "/"
+  }
+
+  static func deletion(of table: String, atMs: UInt64) -> String {
+    "\(deletions(of: table))\((timeMax - min(atMs, timeMax)).digits(12))-"
+  }
 
   static func end(_ archive: ArchiveID) -> String { folder(archive) + "end/" }
 

@@ -37,7 +37,7 @@ enum RegionRecovery {
     }
   }
 
-  /// Restores a table under its old name, with all its settings and with new ids.
+  /// Restores a table under its old name, with the settings of that time and with new ids.
   static func restore(_ body: UnsafeBufferPointer<UInt8>, _ backups: BackupService, _ exchange: Exchange)
     throws(APIError)
   {
@@ -45,23 +45,26 @@ enum RegionRecovery {
     guard (1...64).contains(source.id.utf8.count), source.id.allSatisfy({ $0.isASCII && $0.isHexDigit || $0 == "-" })
     else { throw .validation("Give either Archive or Backup, as ListArchivedTables shows it.") }
     let archive: Archive = try admit(backups, exchange)
-    exchange.offLoop { () -> (RestorePoint, UInt64) in
+    exchange.offLoop { () -> (RestorePoint, UInt64, Table) in
       guard !source.isBackup else {
         let point: RestorePoint = try archive.point(ofBackup: source.id)
-        return (point, point.timeMs)
+        return (point, point.timeMs, point.table)
       }
       // After a disaster the nearest state is better than a refusal. The answer tells its time.
       let id: ArchiveID = ArchiveID(source.id)
-      let moment = try archive.moment(of: id, atMs: min(source.atMs, archive.table(id)?.latestMs ?? 0))
-      return (moment.point, moment.reachedMs)
-    } then: { point, reachedMs in
-      if source.isBeforeRefill { return holdPolicies(of: point.table, exchange) }
+      let archived: ArchivedTable? = try archive.table(id)
+      let moment = try archive.moment(of: id, atMs: min(source.atMs, archived?.latestMs ?? 0))
+      return (moment.point, moment.reachedMs, archived?.table ?? moment.point.table)
+    } then: { point, reachedMs, newest in
+      if source.isBeforeRefill { return holdPolicies(of: newest, exchange) }
       if source.isSettingsOnly {
-        return restoreStream(of: point.table, exchange) { restoreSettings(of: point.table, exchange) }
+        return restoreStream(of: newest, exchange) { restoreSettings(of: newest, exchange) }
       }
       let order: RestoreOrder = RestoreOrder(
         point: point.token, backup: source.isBackup ? source.id : nil, table: point.table.name, shownTimeMs: reachedMs)
-      let new: TableDefinition = definition(of: point.table, exchange.service)
+      var new: TableDefinition = definition(of: point.table, exchange.service)
+      new.keepProtections(of: newest)
+      if !source.isBackup { new.dropExpiry(ifSetAfterMs: source.atMs) }
       exchange.refreshed { (error: APIError?) in
         if let refusal: APIError = error ?? lostRule(of: point.table, in: new, exchange.service.target.catalog) {
           return exchange.fail(refusal)

@@ -20,6 +20,8 @@ final class Archiver: NodeService {
   private(set) lazy var rounds: CutMaker = CutMaker(self)
   private(set) lazy var parents = ParentWatch(self)
   private(set) lazy var checkpoints = CheckpointWriter(self)
+  private lazy var deletions = DeletionWriter(node)
+  private var histories: [ArchiveID: SettingsHistory] = [:]
   private lazy var questions: ArchiveQuestions = ArchiveQuestions(self)
   private let firstRequest: UInt64
   var numbers: RequestNumbers
@@ -79,6 +81,7 @@ final class Archiver: NodeService {
       (self.term, version, tracks, due, proposed) = (term, nil, [], [], [])
       rounds.reset()
       checkpoints = CheckpointWriter(self)
+      deletions.forgetTables()
     }
     if let catalog, let atMs: UInt64 = timeMs(now) {
       if catalog.version != version { adopt(catalog, atMs: atMs) }
@@ -89,6 +92,7 @@ final class Archiver: NodeService {
       propose(now: now)
       checkpoints.advance(catalog, atMs: atMs, now: now)
     }
+    deletions.advance(now: now)
     write(now: now)
     questions.answer(now: now)
   }
@@ -101,14 +105,17 @@ final class Archiver: NodeService {
     let known: [ArchiveID: ArchiveTrack] = Dictionary(uniqueKeysWithValues: tracks.map { ($0.archive, $0) })
     let creating: [Backup] = catalog.backups.filter { $0.status == .creating }
     let tables = catalog.tables { $0.archive != nil || catalog.wantsArchive($0) }
+    histories = histories.filter { known[$0.key] != nil }
     tracks = tables.compactMap { (table: Table) -> ArchiveTrack? in
       guard let state: TableArchive = table.archive else { return nil }
       let track: ArchiveTrack =
         known[state.id] ?? ArchiveTrack(table, state, parents, inherited: node.sharedCuts.cuts(of: state.id))
+      histories[state.id, default: SettingsHistory()].note(from: track.table, to: table, atMs: atMs)
       track.follow(table, state, backups: creating.filter { $0.table.id == table.id })
       return track
     }
     checkpoints.follow(catalog)
+    deletions.follow(catalog, atMs: atMs)
     if tracks.contains(where: { known[$0.archive] == nil }) { checkpoints.checkUsers() }
     let earlier: [ArchiveChange] = due
     due = tables.compactMap { step(for: $0, in: catalog, atMs: atMs) }.map { change in
@@ -200,9 +207,11 @@ final class Archiver: NodeService {
 
   private func write(_ list: CutList, chains: UInt64, of track: ArchiveTrack) {
     let (id, inherited): (ArchiveID, CutList?) = (track.archive, track.inheritedList(before: list))
-    write {
-      try $0.write(inherited ?? list, of: id, salt: $1)
-    } then: {
+    let lists: [CutList] = histories[id, default: SettingsHistory()].divide(inherited ?? list)
+    write { archive, salt in
+      for part in lists { try archive.write(part, of: id, salt: salt) }
+    } then: { [unowned self] in
+      histories[id]?.stored(inherited ?? list)
       if inherited == nil { track.wrote(list, chains: chains) } else { track.inherited = [] }
     }
   }
