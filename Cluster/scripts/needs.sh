@@ -65,14 +65,6 @@ need_postgres() {
     obstacle "PostgreSQL does not run as root, and root may not become another user here; run this as an ordinary user"
 }
 
-# A cluster starts without it, and warns. So it alone must not stop a user who cannot install it.
-want_postgres_backup() {
-  command -v apt-get >/dev/null && ! command -v pgbackrest >/dev/null || return 0
-  local others=${#missing_packages[@]}
-  need pgbackrest
-  ((others)) || can_be_root || missing_packages=()
-}
-
 need_patroni() {
   need_postgres
   need_program patroni patroni python3-etcd python3-idna

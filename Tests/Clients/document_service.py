@@ -58,17 +58,18 @@ def serving(folder, environment, **settings):
 
 @contextlib.contextmanager
 def minio(folder):
-    """Yields its URL and a bucket."""
+    """Yields its URL and a bucket. It speaks TLS if `folder/certs` has `public.crt` and `private.key`."""
     address = f"127.0.0.1:{free_port()}"
+    url = f"{'https' if (folder / 'certs/public.crt').exists() else 'http'}://{address}"
     variables = {"MINIO_ROOT_USER": KEY, "MINIO_ROOT_PASSWORD": KEY, "MINIO_BROWSER": "off", "MINIO_UPDATE": "off"}
     command = ["minio", "server", "--quiet", "--address", address, "--certs-dir", folder / "certs", folder / "minio"]
 
     def bucket():
         with contextlib.suppress(botocore.exceptions.ClientError, botocore.exceptions.BotoCoreError):
-            return new_bucket(s3_client(f"http://{address}"))
+            return new_bucket(s3_client(url))
 
     with subprocess.Popen(command, env=os.environ | variables) as process:
         try:
-            yield f"http://{address}", until(bucket)
+            yield url, until(bucket)
         finally:
             process.kill()

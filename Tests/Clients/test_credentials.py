@@ -44,16 +44,19 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.server.seen.add(self.path)
         if self.headers["Proxy-Authorization"] != "Basic " + base64.b64encode(b"ann:p@ss+").decode():
             return self.answer(407, {})
-        with socket.create_connection(("127.0.0.1", self.path.split(":")[1])) as far, contextlib.suppress(OSError):
+        port = self.server.far_port or self.path.split(":")[1]
+        with socket.create_connection(("127.0.0.1", port)) as far, contextlib.suppress(OSError):
             self.wfile.write(b"HTTP/1.1 200 Connected\r\n\r\n")
             other = {far: self.connection, self.connection: far}
             while data := (ready := select.select(other, [], [])[0][0]).recv(65536):
                 other[ready].sendall(data)
 
 
-def served(tls=None):
+def served(tls=None, far_port=None):
+    """With `far_port`, every tunnel leads there."""
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
         server.seen = set()
+        server.far_port = far_port
         if tls:
             server.socket = tls.wrap_socket(server.socket, server_side=True)
         threading.Thread(target=server.serve_forever, args=[0.01], daemon=True).start()

@@ -23,6 +23,7 @@ def root_with(capabilities):
 def test_postgres_runs_with_capabilities_that_docker_grants(tmp_path):
     found = findings(tmp_path, *root_with("+chown,+dac_override,+kill,+setgid,+setuid"))
     assert found["PostgreSQL"].startswith("ok: ") and "answered" in found["PostgreSQL"]
+    assert found["pgBackRest"].startswith("ok: pgBackRest 2.")
     assert list(tmp_path.iterdir()) == []
 
 
@@ -33,6 +34,7 @@ def test_a_root_that_cannot_change_users_is_told_so(tmp_path):
 
 def test_programs_that_are_there_but_do_not_serve(tmp_path):
     scripts = {"psql": "echo no libpq; exit 127", "tesseract": "echo osd", "patroni": "", "etcd": "echo etcd Version: 3.6.4"}
+    scripts["pgbackrest"] = "echo pgBackRest 2.33"
     for name, script in scripts.items():
         (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
         (tmp_path / name).chmod(0o755)
@@ -40,7 +42,7 @@ def test_programs_that_are_there_but_do_not_serve(tmp_path):
     for check, cause in {"PostgreSQL": "no libpq", "scans, PDFs": "no English data", "failover": "etcd 3.6.4 lacks"}.items():
         assert found[check].startswith("warning: ") and cause in found[check]
     assert found["radiology"].startswith("ok: ")
-    assert found["pgBackRest"].startswith("ok: pgBackRest 2.")
+    assert found["pgBackRest"].startswith("warning: pgBackRest 2.33 is too old for PostgreSQL")
 
 
 def test_an_interrupted_doctor_leaves_no_files(tmp_path):

@@ -12,7 +12,9 @@ import pytest
 from clusters import LocalCluster, gantry
 from document_service import KEY, minio
 from on_disk import files, matches
+from ports import free_port
 from postgres import psql
+from test_credentials import NAME, served
 from test_tls import MIRROR, SMALL
 from power_cut import cut_power
 from waiting import eventually, until
@@ -103,6 +105,7 @@ def test_rows_come_back_with_only_the_archive_and_the_newest_master_key(cluster)
     cluster.pay(1)
     assert "PostgreSQL was backed up" in cluster.text("cluster", "status")
     passphrase = cluster.state()["repository"]["passphrase"].encode()
+    cluster.text("encryption", "rotate")
     cluster.text("encryption", "rotate", "--forget")
     cluster.lose_machine()
     assert not any(passphrase in content for content in files(cluster.archive).values())
@@ -115,12 +118,32 @@ def test_rows_come_back_with_only_the_archive_and_the_newest_master_key(cluster)
     assert cluster.bills() == [1]
 
 
-def test_a_cluster_without_pgbackrest_starts_and_says_so(cluster):
+def test_without_a_usable_pgbackrest_nothing_starts_or_passes(cluster):
+    program = cluster.folder / "bin/pgbackrest"
+    real = shutil.which("pgbackrest")
+    topology = cluster.file("early.yaml", "backup: true\npostgres: {}\n" + SMALL)
+
+    def refused_start():
+        done = cluster.attempt("cluster", "up", "--topology", topology, "--port", 0, "--detach")
+        assert done.returncode == 1 and not (cluster.data / "state.json").exists()
+        return done.stderr
+
     with without_pgbackrest(cluster.folder):
+        assert "apt-get install pgbackrest" in refused_start()
+        program.write_text("#!/bin/sh\necho pgBackRest 2.33\n")
+        program.chmod(0o755)
+        assert "too old for PostgreSQL" in refused_start()
+        program.unlink()
+        program.symlink_to(real)
         cluster.begin()
-        assert "pgBackRest is not installed" in cluster.attempt("cluster", "up", "--detach").stderr
-    assert "pgBackRest is not installed" in str(cluster.status()["warnings"])
-    assert not cluster.problem()
+        cluster.pay(1)
+        program.unlink()
+        verified = cluster.attempt("backup", "verify")
+        assert verified.returncode == 1 and "postgres: FAILED: pgBackRest is not installed" in verified.stdout
+        assert "pgBackRest is not installed" in cluster.problem()
+        program.symlink_to(real)
+        cluster.pay(2)
+        assert not cluster.problem()
 
 
 @pytest.mark.long
@@ -318,13 +341,34 @@ def test_the_backup_follows_a_failover_of_patroni(cluster):
     eventually(lambda: cluster.status()["problems"], [])
 
 
+def certify_minio(folder):
+    """Returns the certificate, which is its own authority."""
+    (folder / "certs").mkdir()
+    words = "req -x509 -newkey rsa:2048 -nodes -keyout private.key -out public.crt -subj /CN=t -addext"
+    names = f"subjectAltName=IP:127.0.0.1,DNS:{NAME}"
+    subprocess.run(["openssl", *words.split(), names], cwd=folder / "certs", check=True, capture_output=True)
+    return str(folder / "certs/public.crt")
+
+
 @pytest.mark.long
 @pytest.mark.skipif("GANTRY_STORES" not in os.environ, reason="needs minio; set GANTRY_STORES")
-def test_an_archive_in_s3_over_plain_http(tmp_path):
-    with minio(tmp_path) as (url, bucket), Billing(tmp_path) as cluster:
+@pytest.mark.parametrize("way", ["http", "https", "proxy"])
+def test_an_archive_in_s3(way, tmp_path, monkeypatch):
+    if way != "http":
+        monkeypatch.setenv("AWS_CA_BUNDLE", certify_minio(tmp_path))
+    with contextlib.ExitStack() as stack:
+        url, bucket = stack.enter_context(minio(tmp_path))
+        if way == "proxy":
+            proxy = stack.enter_context(contextlib.contextmanager(served)(far_port=url.split(":")[-1]))
+            monkeypatch.setenv("https_proxy", f"http://ann:p%40ss+@127.0.0.1:{proxy.server_port}")
+            # Nothing listens there, so only the tunnel leads to the archive.
+            url = f"https://{NAME}:{free_port()}"
+        cluster = stack.enter_context(Billing(tmp_path))
         key = cluster.file("s3.key", f"[default]\naws_access_key_id = {KEY}\naws_secret_access_key = {KEY}\n")
-        cluster.begin(more=cluster.protections(), archive={"endpoint": url, "bucket": bucket, "keyFile": key})
+        protections = cluster.protections() if way == "http" else ""
+        cluster.begin(more=protections, archive={"endpoint": url, "bucket": bucket, "keyFile": key})
         cluster.pay(1)
+        assert "repo1-storage-verify-tls=y" in (cluster.data / "pgbackrest.d/postgres.conf").read_text()
         cluster.lose_machine()
         cluster.restore()
         assert cluster.bills() == [1]

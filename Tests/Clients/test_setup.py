@@ -87,13 +87,13 @@ def test_sudo_installs_all_in_one_step_before_the_build(machine):
     assert machine.calls() == ["apt-get update", "apt-get install", "swift build"]
 
 
-def test_pgbackrest_is_installed_if_possible_and_never_stops_a_start(machine):
+def test_a_backup_of_postgres_needs_pgbackrest(machine):
     hidden = 'command() { [ "$2" != pgbackrest ] && builtin command "$@"; }; export -f command; '
     assert "pgbackrest" in machine.run(hidden + "Cluster/up --topology secure").stderr
     assert "pgbackrest" not in machine.run(hidden + "Cluster/up --topology local").stderr
     machine.program("pkg-config", "")
-    machine.run(hidden + "Cluster/up --topology secure")
-    assert machine.calls() == ["swift build"]
+    assert "pgbackrest" in machine.run(hidden + "Cluster/up --topology secure").stderr
+    assert machine.calls() == []
     machine.program("sudo", '[ "$1" != -n ] || shift; exec "$@"')
     assert "installing pgbackrest" in machine.run(hidden + "Cluster/up --topology secure").stderr
 

@@ -48,6 +48,27 @@ struct PostgresRepositoryTests {
     #expect(found == expected)
   }
 
+  @Test(arguments: [
+    ("2.38", 14, false), ("2.45", 15, true), ("2.45", 16, false), ("2.53", 17, false), ("2.53.1", 17, true),
+    ("2.45", 18, false), ("2.55.0", 18, true), ("2.55.0", 20, false), ("3.0dev", 20, true),
+  ])
+  func pgBackRestMustKnowTheVersionOfPostgres(release: String, postgres: Int, fits: Bool) throws {
+    let installed = try PgBackRestRelease("pgBackRest \(release)\n")
+    let isAccepted = (try? installed.require(forPostgres: postgres)) != nil
+    #expect(isAccepted == fits)
+  }
+
+  @Test func anErrorOfPgBackRestComesWithTheWarningThatHasItsCause() {
+    let output = """
+      WARN: no prior backup exists
+      WARN: unable to check pg1: [VersionNotSupportedError] unexpected control version
+            HINT: is this version of PostgreSQL supported?
+      ERROR: [056]: unable to find primary cluster
+      """
+    let cause = "WARN: unable to check pg1: [VersionNotSupportedError] unexpected control version"
+    #expect(OwnerCommand.cause(in: output) == cause + " ERROR: [056]: unable to find primary cluster")
+  }
+
   @Test func aFolderThatWasRenamedIsNoRepository() {
     #expect(PostgresRepository.Name("\(name(day: 1))") == name(day: 1))
     #expect(PostgresRepository.Name("\(name(day: 1)).damaged") == nil)

@@ -22,8 +22,11 @@ enum ProgramChecks {
   }
 
   private static func postgresBackup() -> Doctor.Finding {
-    finding("pgBackRest", advice: "; without it, 'backup: true' leaves PostgreSQL out") {
-      "\(try PgBackRest.version()) runs, for PostgreSQL's backup"
+    finding("pgBackRest", advice: "; a cluster with 'backup: true' and its own PostgreSQL needs it") {
+      let release = try PgBackRestRelease.installed()
+      let version = try PostgresPrograms.find().majorVersion()
+      try release.require(forPostgres: version)
+      return "\(release) runs, and can back up PostgreSQL \(version)"
     }
   }
 

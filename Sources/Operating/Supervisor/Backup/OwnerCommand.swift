@@ -30,10 +30,18 @@ struct OwnerCommand {
     guard status == 0 else { throw CommandError("\(program) \(Termination.describe(status)): \(cause(in: output))") }
   }
 
-  /// The lines that name an error, or else the first one. Others may quote whole requests.
+  /// The lines that name an error, or else the first one. Others may quote whole requests. pgBackRest tells the cause
+  /// of many errors only in the warning before them.
   static func cause(in output: String) -> String {
-    let lines = output.split(separator: "\n")
-    let errors = lines.filter { line in ["ERROR:", "Error", "FATAL:", "PANIC:"].contains { line.contains($0) } }
-    return (errors.isEmpty ? lines.prefix(1) : errors.prefix(2)).map { $0.drop { $0 == " " } }.joined(separator: " ")
+    let lines = output.split(separator: "\n").map { $0.drop { $0 == " " } }
+    guard let first = lines.firstIndex(where: isError) else { return String(lines.first ?? "") }
+    let warning = lines[..<first].filter(isWarning).suffix(1)
+    return (Array(warning) + lines.filter(isError).prefix(2)).joined(separator: " ")
+  }
+
+  private static func isWarning(_ line: Substring) -> Bool { line.contains("WARN:") }
+
+  private static func isError(_ line: Substring) -> Bool {
+    !isWarning(line) && ["ERROR:", "Error", "FATAL:", "PANIC:"].contains { line.contains($0) }
   }
 }

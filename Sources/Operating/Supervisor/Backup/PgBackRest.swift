@@ -1,13 +1,12 @@
 internal import Client
 internal import Items
-package import OS
+internal import OS
 internal import Settings
 
 /// Runs pgBackRest on one repository. The options go through the environment, because some are secret.
-package struct PgBackRest: Sendable {
+struct PgBackRest: Sendable {
   static let program = "pgbackrest"
   static let stanza = "gantry"
-  private static let absence = "pgBackRest is not installed (apt-get install pgbackrest)"
 
   private static let commonOptions = [
     "repo1-bundle": "y", "repo1-retention-full-type": "time", "repo1-retention-full": "\(PostgresRepository.keptDays)",
@@ -16,7 +15,9 @@ package struct PgBackRest: Sendable {
     // Beyond this it drops the log, so that a failing archive cannot fill the server's disk.
     "archive-push-queue-max": "1GB",
     "start-fast": "y", "resume": "n", "expire-auto": "n", "io-timeout": "20",
-    "log-level-file": "off", "log-level-console": "off", "log-level-stderr": "error", "log-timestamp": "n",
+    "log-level-file": "off", "log-level-console": "off", "log-timestamp": "n",
+    // The cause of an error is often in a warning before it.
+    "log-level-stderr": "warn",
   ]
 
   struct Backup: Sendable {
@@ -31,9 +32,11 @@ package struct PgBackRest: Sendable {
   var options = commonOptions
   /// Where it runs.
   var directory = "/"
+  /// The authority of the relay's certificate, as PEM. Nil for an archive in a folder.
+  private var relayAuthority: String?
 
   init(_ repository: PostgresRepository, in archive: PostgresArchive) throws {
-    if let obstacle = Self.obstacle(to: archive.settings) { throw CommandError(obstacle) }
+    try Self.requireAccess(to: archive.settings)
     self.repository = repository
     options["repo1-cipher-type"] = repository.passphrase == nil ? nil : "aes-256-cbc"
     options["repo1-cipher-pass"] = repository.passphrase
@@ -47,18 +50,15 @@ package struct PgBackRest: Sendable {
     }
   }
 
-  /// Why it cannot work with that archive on this machine.
-  static func obstacle(to archive: ArchiveSettings) -> String? {
-    guard Program.canRun(program) else { return absence }
-    guard case .s3(let service) = archive.place, service.keyFile == nil, (try? AWSCredentials()) == nil else {
-      return nil
-    }
-    return "pgBackRest has no access key for S3 (give the archive a keyFile)"
+  static func requireProgram() throws(CommandError) {
+    if !Program.canRun(program) { throw CommandError("pgBackRest is not installed (apt-get install pgbackrest)") }
   }
 
-  package static func version() throws(CommandError) -> String {
-    guard Program.canRun(program) else { throw CommandError(absence) }
-    return String(try ProgramTrial.run(program, "version").prefix { $0 != "\n" })
+  /// Throws if it cannot work with that archive on this machine.
+  static func requireAccess(to archive: ArchiveSettings) throws(CommandError) {
+    try requireProgram()
+    guard case .s3(let service) = archive.place, service.keyFile == nil, (try? AWSCredentials()) == nil else { return }
+    throw CommandError("pgBackRest has no access key for S3 (give the archive a keyFile)")
   }
 
   private mutating func connect(to service: S3Service) throws {
@@ -71,14 +71,20 @@ package struct PgBackRest: Sendable {
     options["repo1-s3-key"] = key?.accessKey
     options["repo1-s3-key-secret"] = key?.secretKey
     options["repo1-s3-token"] = key?.sessionToken
-    if endpoint.isSecure {
-      options["repo1-storage-port"] = "\(endpoint.port)"
-      options["repo1-storage-ca-file"] = AWSCredentials.variable("AWS_CA_BUNDLE").flatMap { try? Files.resolved($0) }
-    } else {
-      options["repo1-storage-host"] = "127.0.0.1"
-      options["repo1-storage-port"] = "\(try TLSRelay.port(for: endpoint))"
-      options["repo1-storage-verify-tls"] = "n"
-    }
+    let relay = try TLSRelay.running(for: endpoint)
+    relayAuthority = relay.authority
+    options["repo1-storage-host"] = TLSRelay.host
+    options["repo1-storage-port"] = "\(relay.port)"
+    // This process holds the port for as long as its commands run.
+    options["repo1-storage-verify-tls"] = "n"
+  }
+
+  /// For options that outlive this process. Another user could then take the relay's port, and get the log.
+  mutating func verifyRelay(withFile path: String) throws(CommandError) {
+    guard let relayAuthority else { return }
+    if Files.text(path) != relayAuthority { try Files.replace(path, with: relayAuthority) }
+    options["repo1-storage-verify-tls"] = "y"
+    options["repo1-storage-ca-file"] = path
   }
 
   /// The options as a file, for the server's own calls.
@@ -99,7 +105,8 @@ package struct PgBackRest: Sendable {
 
   /// Oldest first. Throws if there is none.
   func backups() throws -> [Backup] {
-    let report = try JSONValue(parsing: Array(run("info", "--output=json").utf8)).elements?.first
+    let output = try run("info", "--output=json", "--log-level-stderr=error")
+    let report = try JSONValue(parsing: Array(output.utf8)).elements?.first
     let backups = (report?["backup"]?.elements ?? []).compactMap { entry -> Backup? in
       guard let label = entry["label"]?.text, let end = entry["timestamp"]?["stop"]?.integer,
         let first = repository.segment(ofFile: entry["archive"]?["start"]?.text ?? ""),

@@ -114,25 +114,21 @@ package struct PostgresArchive: Sendable {
   package func verify(for topology: Topology) -> StoreOutcome? {
     guard topology.postgres != nil || topology.sink != nil else { return nil }
     if isOfTrial { return StoreOutcome("postgres", .notCovered, "a trial makes no backup of it") }
-    guard let omission = PostgresBackup.omission(in: topology, archive: settings) else {
-      return verify(isExpected: true)
+    if let omission = PostgresBackup.omission(in: topology, archive: settings) {
+      return StoreOutcome("postgres", .notCovered, omission)
     }
-    // Another machine may have made backups that this one cannot read.
-    let found = topology.backsUp && topology.postgres != nil ? verify(isExpected: false) : nil
-    return found ?? StoreOutcome("postgres", .notCovered, omission)
-  }
-
-  /// Reads every file of the newest repository, and writes nothing. Nil if there is none, and none is expected.
-  private func verify(isExpected: Bool) -> StoreOutcome? {
     do {
-      if let name = try names().last { return try verify(try read(name)) }
-      return isExpected ? StoreOutcome("postgres", .failed, "the archive has no backup of it") : nil
+      try PgBackRest.requireAccess(to: settings)
+      guard let name = try names().last else { throw CommandError("the archive has no backup of it") }
+      return try verify(try read(name))
     } catch {
       return StoreOutcome("postgres", .failed, "\(error)")
     }
   }
 
+  /// Reads every file of the repository, and writes nothing.
   private func verify(_ repository: PostgresRepository) throws -> StoreOutcome {
+    try PgBackRestRelease.installed().require(forPostgres: repository.version)
     let tool = try PgBackRest(repository, in: self)
     let backups = try tool.backups()
     let log = try segments(of: repository, from: backups[0].segments.lowerBound)

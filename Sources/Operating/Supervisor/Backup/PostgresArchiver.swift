@@ -240,7 +240,9 @@ struct PostgresArchiver: Sendable {
   /// From now on the server pushes its log there.
   private func connect(_ server: PostgresServer, to repository: PostgresRepository) throws {
     let path = backup.optionsPath(of: server.name)
-    let text = try tool(repository, server).configuration
+    var tool = try tool(repository, server)
+    try tool.verifyRelay(withFile: backup.relayAuthorityPath)
+    let text = tool.configuration
     if Files.text(path) != text { try Files.replace(path, with: text) }
   }
 

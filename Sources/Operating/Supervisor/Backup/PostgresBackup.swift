@@ -8,6 +8,7 @@ package import Topology
 /// ```
 /// pgbackrest.d/state.json   how far the backup is
 /// pgbackrest.d/NAME.conf    pgBackRest's options; only the server that is being backed up has them
+/// pgbackrest.d/relay.pem    with S3: the authority of the supervisor's ``TLSRelay``
 /// pgbackrest.d/backed-up    exists once there is a backup
 /// pgbackrest.d/flush        a command waits for the log to be archived
 /// pgbackrest.d/log, locks   of pgBackRest
@@ -22,7 +23,7 @@ package struct PostgresBackup: Sendable {
 
   package struct State: Codable, Sendable {
     var format = 1
-    /// Why there is no backup, although the topology asks for one.
+    /// Why the cluster's backup does not cover the PostgreSQL that it uses.
     var omission: String?
     var region = ""
     var repository: PostgresRepository?
@@ -51,6 +52,7 @@ package struct PostgresBackup: Sendable {
   var markPath: String { "\(path)/backed-up" }
   var requestPath: String { "\(path)/flush" }
   var logPath: String { "\(path)/log" }
+  var relayAuthorityPath: String { "\(path)/relay.pem" }
   var locksPath: String { "\(path)/locks" }
   func optionsPath(of server: String) -> String { "\(path)/\(server).conf" }
 
@@ -59,7 +61,7 @@ package struct PostgresBackup: Sendable {
 
   package var isOn: Bool { state.map { $0.omission == nil } ?? false }
 
-  /// Why PostgreSQL is not backed up. Nil if it is, or if the cluster uses none.
+  /// Why the backup is not meant to cover PostgreSQL. Nil if it is, or if the cluster uses none.
   package static func omission(in topology: Topology, _ folder: DataFolder) -> String? {
     omission(in: topology, archive: topology.archive(of: topology.regions[0].name, in: folder))
   }
@@ -68,8 +70,33 @@ package struct PostgresBackup: Sendable {
     guard topology.postgres?.isStandIn == false else {
       return topology.sink == nil ? nil : "it is not the cluster's own (back it up yourself)"
     }
-    guard topology.backsUp, let archive else { return "the topology lacks 'backup: true'" }
-    return PgBackRest.obstacle(to: archive)
+    return topology.backsUp && archive != nil ? nil : "the topology lacks 'backup: true'"
+  }
+
+  /// Throws if the topology promises a backup of PostgreSQL that this machine cannot make. It changes nothing.
+  package static func require(for topology: Topology, _ folder: DataFolder) throws(CommandError) {
+    guard topology.backsUp, topology.postgres?.isStandIn == false, !folder.isTrial,
+      let archive = topology.archive(of: topology.regions[0].name, in: folder)
+    else { return }
+    do throws(CommandError) {
+      try PgBackRest.requireAccess(to: archive)
+      try requireFit(for: PostgresServer.all(of: topology, in: folder), archive)
+    } catch {
+      throw CommandError("'backup: true' cannot cover PostgreSQL: \(error.message). Nothing was changed")
+    }
+  }
+
+  private static func requireFit(for servers: [PostgresServer], _ settings: ArchiveSettings) throws(CommandError) {
+    let release = try PgBackRestRelease.installed()
+    if let version = servers.compactMap(\.version).max() { return try release.require(forPostgres: version) }
+    // A start reports a missing PostgreSQL by itself.
+    guard let newest = try? PostgresPrograms.find().majorVersion() else { return }
+    do throws(CommandError) { try release.require(forPostgres: newest) } catch {
+      // A restore brings back the version of the backup, which may be older.
+      let archive = PostgresArchive(settings)
+      guard let name = try? archive.names().last, let repository = try? archive.read(name) else { throw error }
+      try release.require(forPostgres: repository.version)
+    }
   }
 
   /// A server drops its log while it has no options, or another cluster owns the archive. The archiver notices the gap.

@@ -29,6 +29,7 @@ struct PostgresReplay: Sendable {
     let chosen = try names.last { try archive.read($0).earliestMs ?? 0 <= timeMs ?? .max }
     guard let chosen, let newest = names.last else { throw CommandError("its first backup is later than --time") }
     let repository = try archive.read(chosen)
+    try PgBackRestRelease.installed().require(forPostgres: repository.version)
     let tool = try PgBackRest(repository, in: archive)
     let backups = try tool.backups()
     let base = backups.last { $0.endMs <= timeMs ?? .max } ?? backups[0]

@@ -6,41 +6,54 @@ internal import Synchronization
 internal import TLS
 internal import Topology
 
-/// Takes TLS on loopback, and passes the bytes to an endpoint of plain HTTP. pgBackRest speaks only HTTPS.
+/// Takes TLS on loopback, and passes the bytes to an endpoint as Gantry's S3 client reaches it. pgBackRest itself knows
+/// neither plain HTTP nor proxies, and older releases refuse a certificate for an address.
 ///
-/// It signs nothing, so it gives a caller no more than the endpoint does.
-enum TLSRelay {
-  private static let ports = Mutex<[Endpoint: Int]>([:])
+/// The relay signs nothing, so it gives a caller no more than the endpoint does.
+struct TLSRelay: Sendable {
+  static let host = "127.0.0.1"
+
+  private static let relays = Mutex<[Endpoint: TLSRelay]>([:])
   private static let loops = MultiThreadedEventLoopGroup(numberOfThreads: 1)
 
+  let port: Int
+  /// The signer of its certificate, as PEM.
+  let authority: String
+
   /// The relay starts at the first call, and serves until the process ends.
-  static func port(for endpoint: Endpoint) throws -> Int {
-    try ports.withLock { ports in
-      let port = try ports[endpoint] ?? start(endpoint)
-      ports[endpoint] = port
-      return port
+  static func running(for endpoint: Endpoint) throws -> TLSRelay {
+    try relays.withLock { relays in
+      let relay = try relays[endpoint] ?? start(endpoint)
+      relays[endpoint] = relay
+      return relay
     }
   }
 
-  private static func start(_ endpoint: Endpoint) throws -> Int {
-    let tls = try newCertificate()
+  private static func start(_ endpoint: Endpoint) throws -> TLSRelay {
+    let (tls, authority) = try newCertificate()
     let server = ServerBootstrap(group: loops).childChannelInitializer { caller in
-      ClientBootstrap(group: caller.eventLoop).connect(host: endpoint.host, port: endpoint.port).flatMapThrowing {
-        try $0.pipeline.syncOperations.addHandler(Forwarder(to: caller))
-        try tls.install(on: caller)
-        try caller.pipeline.syncOperations.addHandler(Forwarder(to: $0))
-      }
+      ClientBootstrap(group: caller.eventLoop).reach(endpoint, on: caller.eventLoop)
+        .flatMap { endpoint.secure($0) }
+        .flatMapThrowing {
+          try $0.pipeline.syncOperations.addHandler(Forwarder(to: caller))
+          try tls.install(on: caller)
+          try caller.pipeline.syncOperations.addHandler(Forwarder(to: $0))
+        }
     }
-    return try server.bind(host: "127.0.0.1", port: 0).wait().localAddress?.port ?? 0
+    return TLSRelay(port: try server.bind(host: host, port: 0).wait().localAddress?.port ?? 0, authority: authority)
   }
 
-  private static func newCertificate() throws -> ServerTLS {
+  private static func newCertificate() throws -> (ServerTLS, authority: String) {
     let parent = Program.ownVariables["TMPDIR"] ?? "/tmp"
     let folder = CertificateFolder("\(parent)/gantry-relay-\(UInt64.random(in: .min ... .max))")
     defer { try? Files.removeTree(folder.path) }
     try folder.create()
-    try folder.issue(CertificateOrder("relay", .edge), days: CertificateOrder.authorityDays)
-    return try ServerTLS(certificate: folder.file("relay"), key: folder.file("relay"))
+    var order = try CertificateOrder("relay", .edge)
+    // Older releases of pgBackRest look for an address among the names.
+    order.names.append("DNS:\(host)")
+    try folder.issue(order, days: CertificateOrder.authorityDays)
+    let tls = try ServerTLS(certificate: folder.file("relay"), key: folder.file("relay"))
+    return (tls, Files.text(folder.bundlePath) ?? "")
   }
 
   private final class Forwarder: ChannelInboundHandler {

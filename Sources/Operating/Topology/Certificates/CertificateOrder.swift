@@ -25,7 +25,7 @@ public struct CertificateOrder: Sendable {
 
   let name: String
   package let kind: Kind
-  var names: [String]
+  package var names: [String]
 
   /// - Parameter hosts: names and addresses by which clients call its owner, besides those of loopback.
   public init(_ name: String, _ kind: Kind, hosts: [String] = []) throws(CommandError) {
