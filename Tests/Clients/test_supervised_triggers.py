@@ -2,10 +2,13 @@
 
 import json
 import pathlib
+import re
+import shutil
 import sys
 
 import pytest
 from clusters import LocalCluster, gantry
+from emulation import Cluster
 from waiting import eventually, until
 
 
@@ -101,3 +104,51 @@ def test_status_warns_while_a_batch_is_repeated(cluster, tmp_path):
     eventually(lambda: "Warning: noter repeats a batch" in cluster.text("cluster", "status"))
     (tmp_path / "open").touch()
     eventually(lambda: "Warning: noter" not in cluster.text("cluster", "status"))
+
+
+class Noted:
+    """A cluster whose trigger has got the item `first`, and is then stopped before the item `pending`."""
+
+    def __init__(self, cluster, topology):
+        self.cluster, self.events = cluster, cluster.folder / "events"
+        self.events.touch()
+        cluster.start(topology + "triggers: [{name: noter, table: orders, command: [sh, -c, 'cat >> events']}]")
+        self.expect("first")
+        cluster.run("cluster", "stop", "noter")
+        self.put("pending")
+
+    def put(self, key):
+        Cluster(self.cluster.data).client().put_item(TableName="orders", Item={"PK": {"S": key}})
+
+    def expect(self, key):
+        eventually(lambda: f'"{key}"' in self.events.read_text())
+
+
+KNOWN_GAP = r"trigger noter: NOT covered: it may lack changes of orders from 20\S+ to 20"
+
+
+def test_a_restore_reports_what_a_trigger_lacks(cluster, tmp_path):
+    settings = "backup: true\narchive: {folder: archive}\n"
+    noted = Noted(cluster, settings + TOPOLOGY.split("triggers:")[0])
+    assert re.search(KNOWN_GAP, cluster.text("cluster", "restore", "--discard-nodes"))
+    noted.put("next")
+    noted.expect("next")
+    assert "trigger noter" not in cluster.text("cluster", "restore")
+
+    cluster.run("cluster", "down")
+    shutil.rmtree(cluster.data)
+    assert "since when is unknown" in cluster.text("cluster", "restore", "--topology", tmp_path / "topology.yaml")
+    noted.put("last")
+    noted.expect("last")
+
+
+@pytest.mark.long
+def test_a_salvage_reports_what_a_trigger_lacks(cluster):
+    three = "replication: 3, nodes: [{name: n1}, {name: n2}, {name: n3}]"
+    noted = Noted(cluster, TOPOLOGY.split("triggers:")[0].replace("replication: 1, nodes: [{name: n1}]", three))
+    for node in "n2", "n3":
+        cluster.run("cluster", "kill", node)
+        shutil.rmtree(cluster.data / node / "data")
+    assert re.search(KNOWN_GAP, cluster.text("cluster", "salvage"))
+    noted.put("next")
+    noted.expect("next")

@@ -49,6 +49,14 @@ package struct ClusterSalvage: Sendable {
     }
   }
 
+  /// Nil if the cluster's topology cannot be read any more.
+  package func triggerGaps(in region: String) -> TriggerGaps? {
+    guard let source = try? ClusterState.load(folder)?.lastTopology,
+      let topology = try? Topology.load(source, for: folder)
+    else { return nil }
+    return TriggerGaps(topology.confined(to: folder), in: folder).only(in: [region])
+  }
+
   /// A rename would leave the disk behind a link, and fails for a mount point.
   package func requirePlainFolders(of nodes: [String]) throws(CommandError) {
     for node in nodes {

@@ -75,7 +75,7 @@ struct BatchDelivery {
   /// Moves the checkpoint behind the first records.
   private mutating func pass(_ first: ArraySlice<EventRecord>) async throws {
     guard let position: String = first.last?.sequence else { return }
-    try await trigger.folder.change { [shard] in $0.shards[shard] = TriggerCheckpoints.Shard(position: position) }
+    try await trigger.folder.change { [shard] in $0.shards[shard, default: .init()].position = position }
     records = records.dropFirst(first.count)
   }
 

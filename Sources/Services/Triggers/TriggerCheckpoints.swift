@@ -6,7 +6,7 @@ struct TriggerCheckpoints: Sendable, Equatable {
     /// The last record that succeeded, was skipped or was given up. Before that, the shard's origin if it has one.
     var position: String?
     var isFinished: Bool = false
-    /// While there is no position: no unread record is older than this.
+    /// No record that the function has yet to get is older than this. Nil if that is not known.
     var unreadSinceMs: Int?
   }
 
@@ -17,6 +17,13 @@ struct TriggerCheckpoints: Sendable, Equatable {
   /// Older records are skipped. A `LATEST` iterator could not be stored: it expires.
   var notBeforeMs: Int = 0
   var shards: [String: Shard] = [:]
+
+  /// The function has got every change before this time. Nil if that is not known.
+  var completeUntilMs: Int? {
+    // A shard without a position may have records from before the trigger's first start.
+    let times = shards.values.filter { !$0.isFinished }.map { $0.position == nil ? nil : $0.unreadSinceMs }
+    return times.contains(nil) ? nil : times.compactMap(\.self).min()
+  }
 
   var json: JSONValue {
     let list: [JSONValue] = shards.sorted { $0.key < $1.key }.map { id, shard in

@@ -41,6 +41,9 @@ actor TriggerFolder {
     access("\(path)/\(fileName)", F_OK) == 0 || access("\(path)/\(Shelf.failed)", F_OK) == 0
   }
 
+  /// Takes no lock, so the trigger may run. Nil if they are missing or damaged.
+  static func checkpoints(in path: String) -> TriggerCheckpoints? { try? load("\(path)/\(fileName)") }
+
   func change(_ body: @Sendable (inout TriggerCheckpoints) -> Void) throws {
     let before: TriggerCheckpoints = checkpoints
     body(&checkpoints)

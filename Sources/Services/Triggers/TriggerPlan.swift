@@ -65,8 +65,8 @@ enum TriggerLimits {
   static let runtimeStartMsMax: Int = 60_000
   /// How long DynamoDB keeps a stream record.
   static let retentionMs = 86_400_000
-  /// How often the checkpoint of a shard without records is written.
-  static let idleCheckpointMs = 600_000
+  /// The precision of a checkpoint's time. The checkpoint of a shard without records is written so often.
+  static let checkpointStepMs = 60_000
   static let firstRetryMs: Int = 100
   static let retryMsMax: Int = 30_000
 }

@@ -15,7 +15,7 @@ package struct TriggerService: ServiceDescriptor {
     ]
 
   package let rights: [TableRight]
-  private let table: String
+  package let table: String
   private let workingFolder: String
   /// The keys that pass from the topology to the settings file unchanged.
   private var given: [ServiceSetting] = []
@@ -49,14 +49,19 @@ package struct TriggerService: ServiceDescriptor {
 
   package func settings(at place: ServicePlace) -> [ServiceSetting] {
     let files: [ServiceSetting] = [
-      .init("state", state(at: place)), .init("workingFolder", workingFolder), .init("keyFile", place.keyFile),
+      .init("state", state(in: place.folder)), .init("workingFolder", workingFolder), .init("keyFile", place.keyFile),
       .init("authorities", place.authorities),
     ]
     return place.api + given + files
   }
 
-  package func details(at place: ServicePlace) -> [String: String] { ["state": state(at: place)] }
+  package func details(at place: ServicePlace) -> [String: String] { ["state": state(in: place.folder)] }
+
+  /// The function has got every change before this time. Nil if the process's folder does not tell.
+  package func completeUntilMs(in folder: String) -> Int? {
+    TriggerFolder.checkpoints(in: state(in: folder))?.completeUntilMs
+  }
 
   /// Checkpoints belong to one table, and the topology may name another later.
-  private func state(at place: ServicePlace) -> String { "\(place.folder)/\(table)" }
+  private func state(in folder: String) -> String { "\(folder)/\(table)" }
 }

@@ -21,7 +21,8 @@ struct TriggerShards: ShardConsumer {
       for shard in shards where checkpoints.shards[shard.id] == nil {
         // What was trimmed before the first start is no gap.
         let birth = known.isEmpty ? nil : shard.birth
-        checkpoints.shards[shard.id] = .init(position: birth, unreadSinceMs: birth == nil ? EpochTime.nowMs : nil)
+        let parentMs = shard.parent.flatMap { checkpoints.shards[$0]?.unreadSinceMs }
+        checkpoints.shards[shard.id] = .init(position: birth, unreadSinceMs: birth == nil ? EpochTime.nowMs : parentMs)
       }
     }
     return shards.map(\.id).filter { known[$0]?.isFinished != true }
@@ -60,6 +61,7 @@ struct TriggerShards: ShardConsumer {
     var waiting: [EventRecord] = []
     var due: ContinuousClock.Instant = .now
     while true {
+      let askedMs = EpochTime.nowMs
       switch try await reader.next() {
       case .end: return try await deliver(&waiting, of: shard, isDue: true)
       case .gap: try await trigger.recordGap("the stream dropped records that were not read", shard: shard)
@@ -68,9 +70,7 @@ struct TriggerShards: ShardConsumer {
           due = .now + .milliseconds(trigger.plan.batchWindowMs)
           // It is no gap if skipped records are trimmed later.
           try await store(records.prefix { $0.createdMs < start.notBeforeMs }.last?.sequence, of: shard)
-          let nowMs = EpochTime.nowMs
-          try await store(
-            unreadSinceMs: records.first?.createdMs ?? nowMs - nowMs % TriggerLimits.idleCheckpointMs, of: shard)
+          try await store(unreadSinceMs: records.first?.createdMs ?? askedMs, of: shard)
         }
         waiting += records.filter { $0.createdMs >= start.notBeforeMs }.map { EventRecord($0, stream: stream) }
         try await deliver(&waiting, of: shard, isDue: .now >= due)
@@ -88,9 +88,8 @@ struct TriggerShards: ShardConsumer {
   }
 
   private func store(unreadSinceMs: Int, of shard: String) async throws {
-    try await trigger.folder.change {
-      if $0.shards[shard]?.position == nil { $0.shards[shard]?.unreadSinceMs = unreadSinceMs }
-    }
+    let roundedMs = unreadSinceMs - unreadSinceMs % TriggerLimits.checkpointStepMs
+    try await trigger.folder.change { $0.shards[shard]?.unreadSinceMs = roundedMs }
   }
 
   private func store(_ position: String?, of shard: String) async throws {

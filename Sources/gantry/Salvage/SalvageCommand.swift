@@ -50,8 +50,14 @@ struct SalvageCommand: AsyncParsableCommand {
       try loss.approve([], asJSON: options.json)
     }
     let name = try unfinished ?? prepare(cluster, ClusterSalvage.regions(of: folder))
+    // The survivors may have missed an erasure.
+    try ErasureReplay.noteDue(in: folder)
     show(SalvageReport(json: try cluster.install(name)))
     try await cluster.resume(name)
+    if folder.isLocked(), let erasures = await ErasureReplay.run(in: folder) {
+      guard erasures.status != .failed else { throw CommandError(erasures.detail) }
+      Terminal.note(erasures.line)
+    }
     Terminal.note("to compare the other stores with the salvaged tables, run: \(folder.command("check --repair"))")
   }
 
@@ -61,7 +67,7 @@ struct SalvageCommand: AsyncParsableCommand {
     try cluster.requirePlainFolders(of: source.nodes)
     try loss.approve(losses(source) + cluster.losses(of: source.nodes), asJSON: options.json)
     try cluster.prepare(source.region, nodes: source.nodes) {
-      try write(source, into: cluster.newDataPath, cluster: nil).json
+      try write(source, into: cluster.newDataPath, cluster: nil, gaps: cluster.triggerGaps(in: source.region)).json
     }
     return source.region
   }
@@ -89,7 +95,7 @@ struct SalvageCommand: AsyncParsableCommand {
     }
     let source = try SalvageSource(settings)
     try loss.approve(losses(source), asJSON: options.json)
-    show(try write(source, into: { "\(out)/\($0)" }, cluster: ClusterSalvage.newClusterID()))
+    show(try write(source, into: { "\(out)/\($0)" }, cluster: ClusterSalvage.newClusterID(), gaps: nil))
   }
 
   private static let lostQuorum = CommandError(
@@ -128,11 +134,13 @@ struct SalvageCommand: AsyncParsableCommand {
     }
   }
 
-  private func write(_ source: SalvageSource, into path: (String) -> String, cluster: String?) throws -> SalvageReport {
+  private func write(_ source: SalvageSource, into path: (String) -> String, cluster: String?, gaps: TriggerGaps?)
+    throws -> SalvageReport
+  {
     let outcome = try source.salvage(
       into: path, cluster: cluster, atMs: UInt64(BackupTime.now.milliseconds), separatesReplicas: separateGlobalTables
     ) { Terminal.note($0) }
-    return SalvageReport(outcome, region: source.region, cluster: cluster)
+    return SalvageReport(outcome, region: source.region, cluster: cluster, gaps: gaps)
   }
 
   private func show(_ report: SalvageReport) { Terminal.print(options.json ? report.json.compact : report.text) }

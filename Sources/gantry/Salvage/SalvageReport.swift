@@ -1,6 +1,8 @@
 internal import Items
+internal import Lifecycle
 internal import Node
 internal import Restoring
+internal import Topology
 
 /// What a salvage has saved. The text is made from the JSON, which an interrupted run leaves for the next.
 struct SalvageReport {
@@ -9,6 +11,7 @@ struct SalvageReport {
     "The shards end at different moments, so the last transactions may be applied in part.",
     "The last changes of users and policies may be lost. Revoke again what you revoked shortly before.",
     "Tables have new ids, streams and recovery periods. Unread stream records are gone.",
+    "Triggers and Kinesis destinations may lack changes, or have got changes that the tables no longer have.",
     "If the survivors were behind for long, the archive or a mirror may hold newer items.",
   ]
 
@@ -38,7 +41,7 @@ struct SalvageReport {
 
 extension SalvageReport {
   /// - Parameter cluster: the region's id, if it has a new one.
-  init(_ outcome: RegionSalvage.Outcome, region: String, cluster: String?) {
+  init(_ outcome: RegionSalvage.Outcome, region: String, cluster: String?, gaps: TriggerGaps?) {
     let tables = outcome.tables.map {
       JSONValue(fields: ["name": .text($0.name), "items": .integer($0.items), "replicaOf": .text($0.replicaOf)])
     }
@@ -51,11 +54,14 @@ extension SalvageReport {
         "Writes that never left the region are only in \(table.name). User policies that name \($0) do not cover it."
       }
     }
+    let newestMs = outcome.shards.map { _, _, ms in Int(ms) }.max()
+    let lacking: [String] = gaps?.outcomes { _ in newestMs }.map(\.line) ?? []
+    let warnings = outcome.warnings + renamed + lacking
     json = JSONValue(fields: [
       "region": .text(region), "cluster": .text(cluster), "tables": .array(tables), "shards": .array(shards),
       "completedTransactions": .integer(outcome.completedTransactions),
       "abortedTransactions": .integer(outcome.abortedTransactions),
-      "risks": .array(Self.risks.map { .text($0) }), "warnings": .array((outcome.warnings + renamed).map { .text($0) }),
+      "risks": .array(Self.risks.map { .text($0) }), "warnings": .array(warnings.map { .text($0) }),
     ])
   }
 }
