@@ -112,6 +112,9 @@ def test_without_users_a_page_gets_only_what_a_rule_gives(service, s3, bucket):
     form, other = form_with(s3, bucket, {}), new_bucket(s3)
     s3.put_object(Bucket=other, Key="a")
     assert code_of(post(form, headers={"Origin": PAGE})) == DENIED
+    for method, path in [("PUT", "?lifecycle"), ("PUT", "?cors"), ("PUT", "-new"), ("PUT", "/a"), ("DELETE", "")]:
+        assert send(method, path) == DENIED
+    assert send("POST", "/a?uploads", Authorization="AWS a:b") == DENIED
     allow(s3, bucket, READERS)
     assert send("POST", "/a?uploads", Authorization="AWS a:b") == DENIED
     allow(s3, bucket, RULE)

@@ -127,6 +127,8 @@ def test_decimals_keep_their_digits_and_a_byte_order_mark_is_dropped(server):
         ("POST", "Patient", {"data": '{"secret'}, 400, "Malformed"),
         ("POST", "Patient", {"data": "<Patient/>"}, 415, "JSON"),
         ("POST", "", {"resource": bundle([], "collection")}, 400, "transaction"),
+        ("PUT", "Patient/1", {"resource": patient("secret", id="1"), "headers": {"Origin": "null"}}, 403, "corsOrigins"),
+        ("DELETE", "Patient/1", {"headers": {"Origin": "null"}}, 403, "corsOrigins"),
     ],
 )
 def test_a_refusal_names_its_cause_and_no_value(server, method, path, options, status, words):

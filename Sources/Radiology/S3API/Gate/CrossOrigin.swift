@@ -9,7 +9,6 @@ struct CrossOrigin {
 
   private let origin: String
   private let askedHeaders: [String]
-  private let hasRules: Bool
   /// The first that matches.
   private let rule: CORSRule?
 
@@ -27,7 +26,6 @@ struct CrossOrigin {
     let rules = try await documents.catalogue.all(.buckets).first { $0.name == request.place.bucket }?.value.cors
     self.origin = origin
     askedHeaders = asked
-    hasRules = rules != nil
     rule = rules?.first { $0.allows(origin: origin, method: method, headers: asked) }
   }
 
@@ -60,7 +58,7 @@ struct CrossOrigin {
   /// Without users, any page can make up a signature. So it gets only what a rule gives: the objects of that bucket.
   func requireRule(for request: S3Request) throws {
     let method = request.head.method
-    guard method != .get, method != .head, hasRules || request.form != nil else { return }
+    guard method != .get, method != .head else { return }
     guard isAllowed else {
       throw S3Error.denied("Without users, a write from a web page needs a CORS rule for its origin and method.")
     }

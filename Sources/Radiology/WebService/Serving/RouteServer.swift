@@ -83,6 +83,13 @@ package struct RouteServer: Sendable {
     return true
   }
 
+  /// Without users, any page can make up a signature.
+  private func requireListedPage(of head: WebHead) throws {
+    let onlyReads = head.sent.method == .get || head.sent.method == .head
+    guard !onlyReads, let origin = head.headers["origin"], !gate.cors.allows(origin) else { return }
+    throw WebError.denied("Without users, a write from a web page needs its origin in the setting corsOrigins.")
+  }
+
   private func serve(_ head: WebHead, on line: WebLine, _ pass: ServicePass) async throws
     -> WebAnswer
   {
@@ -93,6 +100,7 @@ package struct RouteServer: Sendable {
     requests[route.operation]?.add()
     let call = AdmittedCall(head, parameters, from: caller, on: line, pass)
     try await call.admit(to: route.operation)
+    if pass.principal == nil { try requireListedPage(of: head) }
     line.headers["x-gantry-injected"] = pass.injected.header
     try await pass.injected.applyBeforeServing()
     return try await route.serve(call)
