@@ -128,7 +128,7 @@ KNOWN_GAP = r"trigger noter: NOT covered: it may lack changes of orders from 20\
 
 
 def test_a_restore_reports_what_a_trigger_lacks(cluster, tmp_path):
-    settings = "backup: true\narchive: {folder: archive}\n"
+    settings = f"backup: true\narchive: {{folder: {tmp_path}/archive}}\n"
     noted = Noted(cluster, settings + TOPOLOGY.split("triggers:")[0])
     assert re.search(KNOWN_GAP, cluster.text("cluster", "restore", "--discard-nodes"))
     noted.put("next")
