@@ -154,7 +154,7 @@ let package = Package(
     target("Database/Coordinator", uses: ["Bytes", "Catalog", "Environment", "Items", "Messages", deques]),
 
     target("Platform/System", uses: ["CShims", "Environment"]),
-    target("Platform/OS", uses: ["Dates", "Environment", "Items", nioCore, nioPosix]),
+    target("Platform/OS", uses: ["Bytes", "CShims", "Dates", "Environment", "Items", nioCore, nioPosix]),
     target("Platform/Telemetry", uses: ["OS"]),
     target("Platform/TLS", uses: ["CCertificates", "OS", logging, nioCore, nioSSL, nioTLS]),
     target("Platform/Settings", uses: ["CYAML", "Encodings", "OS"], with: unoptimised),
@@ -164,7 +164,8 @@ let package = Package(
       "Platform/AuditFiles",
       uses: ["Bytes", "Ciphers", "Dates", "Digests", "Environment", "Items", "KeyRings", "Settings", "System"]),
     target(
-      "Platform/Transport", uses: ["Bytes", "CNGHTTP2", "Environment", "TLS", "Telemetry", logging, nioCore, nioPosix]),
+      "Platform/Transport",
+      uses: ["Bytes", "CNGHTTP2", "Environment", "OS", "TLS", "Telemetry", logging, nioCore, nioPosix]),
     target(
       "Platform/HTTPServer",
       uses: [
@@ -355,7 +356,8 @@ let package = Package(
       "Operating/Topology",
       uses: [
         "Bytes", "CCertificates", "Client", "Dates", "DocumentKit", "EmbeddedFiles", "Encodings", "Items", "KeyRings",
-        "Losses", "OS", "SampleData", "ServiceKit", "ServiceList", "Settings", "System", "TLS", "TimeZones", nioCore,
+        "Losses", "OS", "SampleData", "ServiceKit", "ServiceList", "Settings", "System", "TLS", "TimeZones",
+        "Triggers", nioCore,
       ], with: unoptimised),
     target(
       "Operating/Templates", uses: ["Items", "OS", "Settings", "Topology"], with: unoptimised, exclude: ["README.md"]),
@@ -379,7 +381,7 @@ let package = Package(
       uses: [
         "Admin", "AuditFiles", "Bytes", "Ciphers", "Client", "Digests", "DocumentKit", "Environment", "Items",
         "KeyRings", "Losses", "OS", "ObjectStores", "PostgreSQL", "Restoring", "SampleData", "ServiceKit", "Settings",
-        "Sink", "Streams", "Supervisor", "Topology",
+        "Sink", "Streams", "Supervisor", "Topology", "Triggers",
       ], with: unoptimised),
     target("Operating/Copying", uses: ["Bytes", "Client", "Items", "Losses", "OS", "Streams", logging]),
     .target(

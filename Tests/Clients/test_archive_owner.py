@@ -113,6 +113,7 @@ def test_a_moved_folder_keeps_its_archive_also_without_a_record(real, site, topo
         real.data = real.data.rename(tmp_path / name)
         if name == "upgraded":
             shutil.rmtree(records)
+            (real.data / "archive-identity.us-east-1").unlink()
         real.run(*UP)
         until(lambda: str(real.data) in other.attempt(*RESTORE, *topology, "--dry-run").stderr)
 
@@ -122,7 +123,7 @@ def test_an_owner_on_another_machine_is_watched(real, site, topology, tmp_path):
     other = site("other")
     real.run("cluster", "down")
     shutil.rmtree(real.data)
-    newest = min((tmp_path / "archive/us-east-1/owner").iterdir())
+    newest = min((path for path in (tmp_path / "archive/us-east-1/owner").rglob("*") if path.is_file()), key=str)
     record = json.loads(newest.read_text())
     record["machine"]["name"] = "far"
     newest.write_text(json.dumps(record))

@@ -10,7 +10,6 @@ from backed_up import keys, put
 from clusters import LocalCluster, attempt, gantry
 from document_service import s3_client
 from on_disk import matches
-from waiting import until
 
 TOPOLOGY = """
 regions: [{name: us-east-1, shards: 1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]
@@ -144,16 +143,15 @@ def test_an_upload_to_a_replaced_tier_outlives_the_service(site):
 
 
 @pytest.mark.long
-def test_a_replaced_archive_fails_until_it_is_full_again(site):
+def test_a_replaced_archive_fails_until_it_is_adopted(site):
     site.up(site.with_command + "backup: true\ndocuments: {}")
     site.s3().create_bucket(Bucket="scans")
     site.upload("earlier")
     put(site.tables(), "orders", "earlier")
     site.verify("verified")
     site.archive.rename(site.folder / "broken")
-    assert "tables" in site.verify("failed")
-    until(lambda: set(site.verify("failed")) == {"documents"})
-    site.run("documents", "repair")
+    assert "archive" in site.verify("failed")
+    site.run("backup", "adopt")
     site.upload("later")
     site.verify("verified")
     site.lose()

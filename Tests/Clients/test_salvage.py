@@ -69,7 +69,7 @@ def test_both_commands_lead_to_the_newer_source(tmp_path_factory):
         shutil.rmtree(cluster.data / "n2/data")
 
         (cluster.data / "n3/data").rename(cluster.data.parent / "n3")
-        assert "has all that the archive has, so run `gantry cluster salvage`" in refusal(cluster, "restore")
+        assert "has all that the archive has, so run `gantry cluster salvage --data" in refusal(cluster, "restore")
         assert not any(loss["refused"] for loss in cluster.command("salvage", "--dry-run")["losses"])
 
         (cluster.data.parent / "n3").rename(cluster.data / "n3/data")
@@ -105,7 +105,7 @@ def test_a_table_that_the_surviving_catalog_lacks_comes_from_the_archive(tmp_pat
         assert "a salvage would lose changes of later" in advice and "create such a table" in advice
         cluster.command("salvage", "--ignore-archive")
         protect(client, create(client, "later"))
-        report(cluster, "backup", "restore", "--table", "later", "--to", "again", "--time", re.search(r"--time (\S+)`", advice)[1])
+        report(cluster, "backup", "restore", "--table", "later", "--to", "again", "--time", re.search(r"--time (\S+) ", advice)[1])
         assert set(archived) <= set(keys(client, "again"))
 
 

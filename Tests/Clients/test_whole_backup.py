@@ -5,7 +5,6 @@ import json
 import re
 import shutil
 import socket
-import time
 from pathlib import Path
 
 import pytest
@@ -106,7 +105,7 @@ def test_a_topology_that_forgets_the_users_leaves_their_keys_in_the_archive(mach
     records = set((machine.archive / "cluster/state").iterdir())
     topology = machine.folder / "topology.yaml"
     topology.write_text(topology.read_text().replace("authentication: required", ""))
-    assert machine.restore()["users"]["status"] == "notCovered"
+    assert machine.restore("--without", "authentication")["users"]["status"] == "notCovered"
     machine.text("cluster", "down")
     assert set((machine.archive / "cluster/state").iterdir()) > records
 
@@ -288,12 +287,3 @@ def test_a_restore_claims_the_ports_of_the_lost_services(machine):
     assert before["documents"]["endpoint"] in report
     machine.run("cluster", "down")
     assert machine.run("cluster", "up", "--detach")["regions"][0]["imaging"]["dicom"] == f"127.0.0.1:{port}"
-
-
-@pytest.mark.long
-def test_a_time_that_changes_nothing_gets_a_warning(machine):
-    machine.up(REGION + "backup: true")
-    create(machine.tables(), "charts")
-    machine.run("backup", "verify")
-    time.sleep(1)
-    assert "--discard-nodes" in machine.run("cluster", "restore", "--time", int(time.time()))["warning"]

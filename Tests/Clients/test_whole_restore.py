@@ -199,7 +199,7 @@ def test_a_replica_has_its_policies_although_its_refill_is_interrupted(tmp_path_
 
 
 def test_a_restore_by_hand_leaves_no_split_or_masked_table(tmp_path_factory):
-    with running(tmp_path_factory, SMALL + "residency: [{table: masked, region: eu-west-1, drop: [name]}]") as cluster:
+    with running(tmp_path_factory, SMALL + "residency: [{table: masked, region: eu-west-1, drop: [name], unlistedTable: true}]") as cluster:
         lost, living = cluster.client(), cluster.client(region="eu-west-1")
         for table in "global", "masked", "split":
             put(lost, create(lost, table), "a", name={"S": "whole"})
@@ -251,7 +251,7 @@ def test_a_named_region_keeps_its_last_writes_and_names_what_it_lacks(tmp_path_f
         cluster.command("down")
         shutil.rmtree(archive)
         unmounted.rename(archive)
-        report(cluster, *words)
+        report(cluster, *words, "--take-over")
         assert keys(client, "own") == ["last"]
 
 

@@ -13,6 +13,7 @@ from .slips import SLIPS, Slips, run_printed
 from .stores import Stores
 
 EVENTS = "merge erase go_back rotate_key lose_tier lose_archive lose_node lose_majority practise grow kill lose_machine".split()
+BORN = "1970-01-02"
 SHAPE = ("shape", None)
 
 
@@ -86,7 +87,7 @@ class Run(Slips):
         self.erase_patient(number)
 
     def erase_patient(self, number):
-        self.machine.text("patient", "erase", number)
+        self.machine.text("patient", "erase", number, "--born", BORN)
         self.model.erased(("report", number), ("patient", number))
 
     def go_back(self):
