@@ -35,7 +35,7 @@ struct DocumentVerification {
   }
 
   /// The region's tables must have been read.
-  func run(_ region: RegionVerification) throws -> [StoreOutcome] {
+  func run(_ region: RegionVerification, dataFlag: String) throws -> [StoreOutcome] {
     let names = [DocumentService.role] + owners.map(Self.name)
     guard service.backsUp else { return names.map { StoreOutcome($0, .notCovered, "it needs `backup: true`") } }
     guard let catalogue = region.chosen.first(where: { $0.table == service.table }),
@@ -52,7 +52,8 @@ struct DocumentVerification {
       }
       return StoreOutcome(
         name, .failed,
-        "\(count.failures) of \(count.objects) objects are missing or damaged (\(first)). Run: gantry documents repair")
+        "\(count.failures) of \(count.objects) objects are missing or damaged (\(first)). "
+          + "Run: gantry documents repair\(dataFlag)")
     }
   }
 

@@ -71,10 +71,12 @@ final class RegionVerification {
       + (checkpoint?.archives ?? []).filter { !ids.contains($0.text) }.map { "archives/\($0.text)" }
   }
 
-  func backups() throws -> [StoreOutcome] {
+  /// - Parameter dataFlag: what a printed command needs to reach the cluster.
+  func backups(dataFlag: String) throws -> [StoreOutcome] {
     var failures = try archive.damagedBackups().map { "\($0) is damaged, or its key ring is missing" }
     for lost in expected?.backups(ofType: "USER", missingFrom: copies) ?? [] {
-      failures.append("the archive lacks \(lost.name) (put it back, or run: gantry backup delete --backup \(lost.arn))")
+      let delete = "gantry backup delete --backup \(lost.arn)\(dataFlag)"
+      failures.append("the archive lacks \(lost.name) (put it back, or run: \(delete))")
     }
     let backups = copies.filter(\.isBackup)
     var items = 0

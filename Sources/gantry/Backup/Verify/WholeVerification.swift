@@ -109,14 +109,19 @@ struct WholeVerification: Sendable {
     var outcomes = attempt("tables") {
       let region = try RegionVerification(archive, region: name, expected: expected)
       let required = topology.tables.filter { isFirst && $0.definition.recoveryDays != nil }.map(\.name)
-      var outcomes = try region.tables(required: required) + attempt("backups", region.backups)
+      var outcomes =
+        try region.tables(required: required) + attempt("backups") { try region.backups(dataFlag: dataFlag) }
       if topology.authentication.isRequired {
         outcomes += attempt("users") {
           let ring = try ClusterBackup.usersRing(in: archive) { try MasterKeys(archive.encryption ?? ownKey) }
           return [try region.users(sealedBy: ring)]
         }
       }
-      if isFirst { outcomes += attempt("documents") { try DocumentVerification(topology, archive)?.run(region) ?? [] } }
+      if isFirst {
+        outcomes += attempt("documents") {
+          try DocumentVerification(topology, archive)?.run(region, dataFlag: dataFlag) ?? []
+        }
+      }
       return outcomes
     }
     outcomes += ClusterBackup.verify(archive, isExpected: topology.backsUp)
@@ -136,6 +141,8 @@ struct WholeVerification: Sendable {
   private func attempt(_ store: String, _ check: () throws -> [StoreOutcome]) -> [StoreOutcome] {
     do { return try check() } catch { return [StoreOutcome(store, .failed, "\(error)")] }
   }
+
+  private var dataFlag: String { isUnrelated ? "" : " --data \(ShellWord.quoted(folder.path))" }
 
   /// The master key of the users in a cluster without encryption.
   private var ownKey: MasterKeySource { .file(KeyFolder(of: folder).masterPath) }
