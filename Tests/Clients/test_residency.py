@@ -17,10 +17,10 @@ KEY: dict[str, Any] = {"id": {"S": "7"}}
 ITEM: dict[str, Any] = KEY | {"name": {"S": "A"}, "phone": {"S": "555"}}
 
 
-def up(cluster: Cluster, rule: str, regions: str = TWO_REGIONS) -> list[Any]:
+def up(cluster: Cluster, rule: str, regions: str = TWO_REGIONS, *flags: str) -> list[Any]:
     session: boto3.Session = boto3.Session("local", "local")
     return [session.client("dynamodb", region["name"], endpoint_url=region["endpoint"])
-            for region in cluster.start(regions + rule)["regions"]]
+            for region in cluster.start(regions + rule, *flags)["regions"]]
 
 
 def create(client: Any) -> None:
@@ -194,7 +194,7 @@ def test_changes_wait_while_a_replica_lacks_its_rule(site: Cluster) -> None:  # 
     restricted.update_item(TableName="patients", Key=KEY, AttributeUpdates={"ward": {"Value": {"S": "B"}}})
     site.run("down")
 
-    whole, _ = up(site, "")
+    whole, _ = up(site, "", TWO_REGIONS, "--without", "residency")
     site.run("heal")
     until(lambda: "a residency rule was removed or loosened" in (site.data / "e1" / "log").read_text())
     assert read(whole) == ITEM

@@ -316,7 +316,7 @@ def test_users_outlive_a_restart_and_a_lockout(signed: SignedCluster, portal: Cr
     signed.run("cluster", "down")
     unprotected: str = signed.file("open.yaml", TOPOLOGY.replace("required", "off"))
     refused: str = signed.attempt("cluster", "up", "--topology", unprotected, "--port", "0", "--detach").stderr
-    assert "this cluster requires authentication" in refused
+    assert "--without authentication" in refused
     signed.up()
     assert [signed.lists(key) for key in (old, signed.administrator, portal)] == [UNKNOWN, "ok", "ok"]
 
