@@ -28,9 +28,14 @@ struct EraseProcess: ParsableCommand, Sendable {
 
   private func carryOut(_ request: ErasureRequest) async throws -> ErasureOutcome {
     let settings = try DocumentSettings(path: documents)
-    let service = try ServiceConnection(endpoint: settings.endpoint, region: settings.region)
+    let service = try ServiceConnection(
+      endpoint: settings.endpoint, streamsEndpoint: settings.streamsEndpoint, region: settings.region)
     let files = Documents(DocumentCatalogue(service.client, table: settings.table), settings)
     var outcome = ErasureOutcome()
+    if request.step == .refill {
+      try await files.refillLostFolders()
+      return outcome
+    }
     if request.step != .fhir {
       if let imaging {
         let own = try ImagingSettings(.load(path: imaging, keys: ImagingSettings.keys))
@@ -39,11 +44,10 @@ struct EraseProcess: ParsableCommand, Sendable {
       }
       outcome.count(try await eraseDocuments(request, files), "PDFs, attachments and forms", in: "documents")
     }
-    if request.step != .files, let fhir {
+    if let fhir {
       let own = try FHIRSettings(.load(path: fhir, keys: FHIRSettings.keys))
       try require(own.orders, of: "fhir", toBe: request.table)
-      let result = try await FHIRErasure.run(
-        own, files: files, patients: request.charts.sorted(), isDryRun: request.step == .plan)
+      let result = try await FHIRErasure.run(request.step, own, files: files, patients: request.charts.sorted())
       outcome.count(result.resources, "resources", in: "fhir")
       outcome.count(result.versions, "versions", in: "fhir")
       for what in result.remains { outcome.keep(what, in: "fhir", until: "it is deleted or overwritten") }
@@ -68,9 +72,9 @@ struct EraseProcess: ParsableCommand, Sendable {
     for place in keys.flatMap({ bucket, own in own.map { DocumentPlace(bucket: bucket, key: $0) } }) {
       guard try await files.object(at: place) != nil else { continue }
       count += 1
-      if request.step == .files { try await files.change(place) { $0 = nil } }
+      if request.step != .plan { try await files.change(place) { $0 = nil } }
     }
-    if request.step == .files { try await files.collectGarbage { keys[$0.bucket]?.contains($0.key) == true } }
+    if request.step != .plan { try await files.collectGarbage { keys[$0.bucket]?.contains($0.key) == true } }
     return count
   }
 }

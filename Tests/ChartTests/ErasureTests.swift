@@ -124,6 +124,58 @@ struct ErasureTests {
     #expect(items == before)
   }
 
+  /// Erases the patient E1, and returns what the archive would list.
+  private func listedErasure() async throws -> ErasureEntry {
+    let erasure = try await lookup.find(number: "E1", authority: nil)
+    let survey = try await erasure.survey()
+    try await erasure.begin()
+    var entry = try await ErasureEntry(of: erasure, survey)
+    let last = try await erasure.eraseCharts(files: { _ in [] }, ledger: { _ in })
+    entry.complete(with: last)
+    try await erasure.finish()
+    return try ErasureEntry(bytes: entry.bytes)
+  }
+
+  private func replay(_ entry: ErasureEntry) async throws {
+    for erasure in try await RepeatedErasures([entry], in: department.table).begin() { try await erasure.run() }
+  }
+
+  @Test func aListedErasureIsRepeatedInEveryEarlierStateOfTheTable() async throws {
+    try await examine(other, "1")
+    let before = items
+    var states = [department.store.items.withLock { $0 }]
+    func remember() { states.append(department.store.items.withLock { $0 }) }
+    try await department.scan("92", of: erased)
+    remember()
+    try await examine(erased, "2")
+    try await examine(merged, "3")
+    remember()
+    try await department.send("ADT^A40", erased, "MRG|E2^^^WARD^MR")
+    remember()
+    let entry = try await listedErasure()
+    #expect(!String(decoding: entry.bytes, as: UTF8.self).contains("Erasmus"))
+    for (number, state) in states.enumerated() {
+      department.store.items.withLock { $0 = state }
+      try await replay(entry)
+      #expect(items == before, "state \(number)")
+      // A new patient with the same number gets another id, and outlasts the next restore.
+      try await department.send("ADT^A04", erased)
+      try await replay(entry)
+      #expect(department.patient("E1").map { entry.charts.contains($0.patientID) } == false, "state \(number)")
+    }
+  }
+
+  @Test func aLaterPatientWithAnErasedIDStays() async throws {
+    try await department.send("ADT^A04", erased)
+    var state = department.store.items.withLock { $0 }
+    let entry = try await listedErasure()
+    state[Patient.key(entry.patient)]?["createdAt"] = .text("9999-01-01T00:00:00Z")
+    department.store.items.withLock { $0 = state }
+    try await replay(entry)
+    #expect(department.patient("E1")?.patientID == entry.patient)
+    #expect(try await RepeatedErasures([entry], in: department.table).leftovers().survey.charts.isEmpty)
+  }
+
   @Test func aRetiredOrAmbiguousNumberIsRefused() async throws {
     _ = try await fill()
     let survivor = try #require(department.patient("E1")).patientID

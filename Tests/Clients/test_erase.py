@@ -4,6 +4,7 @@ import base64
 import json
 import os
 import pathlib
+import pty
 import re
 import signal
 import subprocess
@@ -29,6 +30,7 @@ from test_imaging_orders import study
 from waiting import eventually, until
 
 TABLE = "ris-patient-tracking"
+BORN = "--born=1970-01-02"
 TOPOLOGY = """
 nodeSettings: {journalSegmentBytes: 4194304, streamRetentionMs: 20000}
 audit: required
@@ -62,12 +64,14 @@ fhir: {}
 class Site:
     def __init__(self, local):
         self.local, self.region = local, local.description["regions"][0]
-        session = boto3.Session("local", "local", region_name="us-east-1")
-        self.table = session.resource("dynamodb", endpoint_url=self.region["endpoint"]).Table(TABLE)
+        self.table = self.resource().Table(TABLE)
         self.s3 = s3_client(self.region["documents"]["endpoint"])
         self.images, self.board = self.region["imaging"]["endpoint"], f"http://{self.region['board']['address']}"
         self.fhir = Server(self.region["fhir"]["endpoint"])
         self.imports = Datastore(imaging_client(self.images), self.s3)
+
+    def resource(self):
+        return boto3.Session("local", "local", region_name="us-east-1").resource("dynamodb", endpoint_url=self.region["endpoint"])
 
     def send(self, text):
         host, port = self.region["gateway"]["address"].split(":")
@@ -117,7 +121,7 @@ class Site:
         return rows, items, files, self.fhir.search(f"Patient/ris-{patient}/$everything")
 
     def killed_erasure(self, mrn, after):
-        command = [BINARY, "patient", "erase", mrn, "--data", self.local.data]
+        command = [BINARY, "patient", "erase", mrn, BORN, "--data", self.local.data]
         with subprocess.Popen(command, stderr=subprocess.PIPE, text=True, start_new_session=True) as process:
             assert any(after in line for line in process.stderr)
             os.killpg(process.pid, signal.SIGKILL)
@@ -154,6 +158,26 @@ def test_a_killed_erasure_is_finished_and_the_other_patient_stays(site):
     assert "ErasePatient" in site.local.text("audit", "who", f"PATIENT#{erased}")
     assert site.local.run("cluster", "check")["consistent"]
     assert "unfinished" not in site.local.attempt("cluster", "status").stdout
+
+
+def test_a_wrong_digit_erases_nobody(site):
+    def at_terminal(answer):
+        ours, theirs = pty.openpty()
+        os.write(ours, answer + b"\n")
+        command = [BINARY, "patient", "erase", "D1", "--data", site.local.data]
+        done = subprocess.run(command, stdin=theirs, stderr=theirs, stdout=subprocess.PIPE, timeout=180)
+        shown = os.read(ours, 4096).decode()
+        os.close(ours), os.close(theirs)
+        return done.returncode, shown
+
+    assert site.send(message("ADT^A04", pid("D1", "Digit^Dora||19650304|F"))) == "AA"
+    for words, reason in [([], "--born YYYY-MM-DD"), ([BORN], "another date of birth")]:
+        done = site.local.attempt("patient", "erase", "D1", *words)
+        assert done.returncode and reason in done.stderr and not re.search("Digit|1965", done.stderr)
+    status, shown = at_terminal(b"")
+    assert status == 1 and "Digit, Dora, born 1965-03-04" in shown
+    assert "Digit" in str(site.items()) and "isBeingErased" not in str(site.items())
+    assert at_terminal(b"yes")[0] == 0 and "Digit" not in str(site.items())
 
 
 def forms_of(content):
@@ -197,7 +221,7 @@ def test_after_a_compaction_the_name_is_only_in_the_listed_files(site):
     assert {path.relative_to(data).parts[0] for path in files_naming(data, name)} >= {"n1", "documents", "postgres", "spare"}
     assert "--id" in site.local.attempt("patient", "erase", "Z2").stderr
 
-    (report,) = site.local.run("patient", "erase", "Z1")["patients"]
+    (report,) = site.local.run("patient", "erase", "Z1", BORN)["patients"]
     assert len(report["charts"]) == 2 and name not in str(report)
     assert "in/other.dcm" in site.objects() and len(site.imports.search()) == 1
     listed = [pathlib.Path(each) for rest in report["remains"] if rest["place"] != "nodes" for each in rest["names"]]
@@ -246,7 +270,7 @@ def test_what_another_patient_has_stays_and_stopped_followers_bring_nothing_back
     followers = ["filing", "imaging", "fhir"]
     for name in followers:
         site.local.run("cluster", "stop", name)
-    (report,) = site.local.run("patient", "erase", "R1")["patients"]
+    (report,) = site.local.run("patient", "erase", "R1", BORN)["patients"]
     for name in followers:
         site.local.run("cluster", "start", name)
     assert [len(rest["names"]) for rest in report["remains"] if rest["place"] == "images"] == [1]

@@ -252,7 +252,10 @@ def test_an_order_that_came_while_no_server_ran_goes_with_its_history(site):
         until(lambda: server.search("ServiceRequest"))
     site.erase("10", "ORDER#1")
     site.write("1", "ORDER#1", placerNumber=site.name, movedFrom="10")
+    log = site.log_text()
     site.erase_part("plan")
+    assert site.log_text() == log
+    site.erase_part("files")
     site.delete_charts()
     site.erase_part()
     site.assert_no_trace()

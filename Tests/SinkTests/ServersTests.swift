@@ -158,6 +158,20 @@ import Testing
     #expect(try connection.query("SELECT timeout FROM seen").text(0, 0) == "0")
   }
 
+  @Test("Behind a pooler, an erasure leaves no setting for the next client")
+  func pooledVacuum() throws {
+    let connection = try Connection(TestServer.shared.database())
+    connection.assumePooler()
+    try connection.script("DISCARD ALL")
+    try connection.script("CREATE TABLE gantry_mirror (mapped_table text); SET statement_timeout = '10min'")
+    #expect(try !MirrorVacuum(on: connection, waitSeconds: 120).run().skipped.contains("gantry_mirror"))
+    // A query would bring settings of its own.
+    try connection.script(
+      "CREATE TABLE seen AS SELECT current_setting('statement_timeout') || ' ' || current_setting('lock_timeout') AS limits"
+    )
+    #expect(try connection.query("SELECT limits FROM seen").text(0, 0) == "10min 0")
+  }
+
   @Test(
     "A sink works behind PgBouncer that pools transactions", .enabled(if: Pooler.isInstalled, "skipped: no PgBouncer"))
   func pooler() async throws {

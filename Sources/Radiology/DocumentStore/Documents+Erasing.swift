@@ -1,6 +1,13 @@
 internal import DocumentKit
 
 extension Documents {
+  /// A deletion refuses a tier whose folder is gone, as it is on a new machine. This refills it from the archive.
+  package func refillLostFolders() async throws {
+    guard try await !folders.missingFolders().isEmpty else { return }
+    var repair = DocumentRepair(self)
+    _ = try await repair.run { _ in }
+  }
+
   /// Deletes the bytes that these objects no longer use, from every tier, without waiting for downloads. The archive keeps
   /// its copies for the backups.
   ///

@@ -1,4 +1,4 @@
-internal import DocumentKit
+package import DocumentKit
 package import DocumentStore
 internal import FHIRDepartment
 package import FHIRKit
@@ -18,26 +18,30 @@ package enum FHIRErasure {
   }
 
   /// - Parameter patients: the ids of the survivor's chart, and of all that were merged into it.
-  /// - Parameter isDryRun: only counts. It must come before the charts are deleted, because it first shows the moves
-  ///   that no server has shown yet. The real run must come after.
-  package static func run(_ settings: FHIRSettings, files: Documents, patients: [String], isDryRun: Bool) async throws
-    -> Result
+  package static func run(_ step: ErasureRequest.Step, _ settings: FHIRSettings, files: Documents, patients: [String])
+    async throws -> Result
   {
-    let service = try ServiceConnection(endpoint: settings.endpoint, region: settings.region)
+    let service = try ServiceConnection(
+      endpoint: settings.endpoint, streamsEndpoint: settings.streamsEndpoint, region: settings.region)
     let stores = try ResourceStores(settings, client: service.client)
     let store = stores[FHIRSettings.defaultDatastore]
     let erasure = ResourceErasure(of: patients, in: store)
     let tally: ResourceErasure.Tally
     var remains: [String] = []
     try await store.fillIndex()
-    if isDryRun {
-      if let orders = settings.orders,
-        try await !PendingMoves.show(to: patients, table: orders, client: service.client, store: store)
-      {
-        remains.append("FHIR cannot show the chart. A moved order may stay in the history of its first patient.")
-      }
+    switch step {
+    case .refill:
+      return Result()
+    case .plan:
       tally = try await erasure.preview()
-    } else {
+    case .files:
+      // Only the charts tell of the moves that no server has shown yet, and they are about to go.
+      guard let orders = settings.orders,
+        try await !PendingMoves.show(to: patients, table: orders, client: service.client, store: store)
+      else { return Result() }
+      return Result(remains: ["FHIR cannot show the chart. A moved order may stay in the history of its first patient."]
+      )
+    case .fhir, .leftovers:
       (tally, remains) = try await erasure.run()
       // They hold no resources, but their parameters may name the patient.
       try await stores.catalogue.removeExports { $0.datastore == store.id }

@@ -9,21 +9,23 @@ internal import Topology
 /// The part of an erasure for one mirror of the department's table.
 struct ErasedMirror {
   private let department: LocalDepartment
+  private let sink: DescribedProcess
   private let target: PostgresTarget
   /// The cluster's own servers, if the mirror is on them.
   private var servers: [(process: DescribedProcess, target: PostgresTarget)] = []
   private let waitSeconds: Int
 
-  static func all(of department: LocalDepartment, waitSeconds: Int) throws -> [ErasedMirror] {
+  static func all(of department: LocalDepartment, waitSeconds: Int, needsSink: Bool) throws -> [ErasedMirror] {
     try department.processes("sink").compactMap { sink in
       let settings = try SinkSettings.load(path: department.folder.settingsPath(of: sink.name))
       guard settings.table == department.table.name else { return nil }
-      try department.requireRunning(sink)
-      return try ErasedMirror(department, url: settings.postgres, waitSeconds: waitSeconds)
+      if needsSink { try department.requireRunning(sink) }
+      return try ErasedMirror(department, sink, url: settings.postgres, waitSeconds: waitSeconds)
     }
   }
 
-  private init(_ department: LocalDepartment, url: String, waitSeconds: Int) throws {
+  private init(_ department: LocalDepartment, _ sink: DescribedProcess, url: String, waitSeconds: Int) throws {
+    self.sink = sink
     self.department = department
     self.waitSeconds = waitSeconds
     target = try PostgresTarget(url).named("gantry-erase")
@@ -55,13 +57,13 @@ struct ErasedMirror {
 
   func keepLedger(_ patient: String, _ survey: ErasureSurvey) async throws {
     let rows = rows(of: patient, survey)
-    try await waitForSink()
+    try await waitForSink(toDelete: rows)
     try await run { try rows.keepLedger(on: $0) }
   }
 
   func purge(_ patient: String, _ survey: ErasureSurvey) async throws -> ErasureOutcome {
     let rows = rows(of: patient, survey)
-    try await waitForSink()
+    try await waitForSink(toDelete: rows)
     try await run { try rows.purge(on: $0) }
     Terminal.note("writing the mirror's tables anew")
     let vacuum = try await run { [waitSeconds] in try MirrorVacuum(on: $0, waitSeconds: waitSeconds).run() }
@@ -88,7 +90,10 @@ struct ErasedMirror {
     return rows
   }
 
-  private func waitForSink() async throws {
+  /// A mirror that has none of the items needs no sink.
+  private func waitForSink(toDelete rows: MirrorErasure) async throws {
+    if sink.state(in: department.folder) == .down, try await run({ try rows.count(on: $0).items }) == 0 { return }
+    try department.requireRunning(sink)
     if try await MirrorWait.run(target, table: department.table.name, timeoutMs: waitSeconds * 1_000) { return }
     throw CommandError("the mirror has not caught up in \(waitSeconds) s; see: \(department.folder.command("status"))")
   }

@@ -25,6 +25,9 @@ struct LastingCopies {
     try addNodes(to: &outcome)
     try await addBackups(to: &outcome)
     outcome.keep(
+      "the ids of the charts, studies and files, in the list that restores repeat", in: "erasures",
+      until: "you delete the archive and the cluster")
+    outcome.keep(
       "the patient's id and keys, and record numbers in the entries for images", in: "audit",
       until: "gantry audit prune deletes them",
       names: department.processes("coordinator").map { folder.auditPath(of: $0.name) }.filter(Files.exists))
@@ -56,7 +59,7 @@ struct LastingCopies {
     let places = folder.archives + folder.documents.compactMap(\.settings.archive)
     guard !places.isEmpty else { return }
     outcome.keep(
-      "earlier states of tables, documents, images and PostgreSQL. A restore brings the patient back", in: "archive",
+      "earlier states of tables, documents, images and PostgreSQL. Gantry's restores repeat the erasure", in: "archive",
       until:
         "about \(EpochTime.text(ms: EpochTime.nowMs + Self.archiveDays * Self.dayMs)), or while a backup needs them",
       names: Set(places.map(\.description)))

@@ -7,6 +7,10 @@ package struct ErasureRequest: Codable, Sendable {
     case files
     /// After they have gone.
     case fhir
+    /// After a restore, before all other steps: brings back the files that these read and delete.
+    case refill
+    /// After a restore: what all stores have of patients whom the table no longer has.
+    case leftovers
   }
 
   package struct File: Codable, Sendable {
@@ -31,6 +35,8 @@ package struct ErasureRequest: Codable, Sendable {
   package var studies: Set<String> = []
   /// As the plan has found them.
   package var otherStudies: Set<String> = []
+  /// Only for leftovers: for the id of each erased study, the start of its erasure.
+  package var erasedStudies: [String: String]?
 
   package init(_ step: Step, of patient: String, in table: String) {
     self.step = step

@@ -23,13 +23,14 @@ package struct ImageErasure {
     -> ErasureOutcome
   {
     var erasure = try ImageErasure(request, settings, files)
-    try await erasure.find()
+    if request.step == .leftovers { try await erasure.findLeftovers() } else { try await erasure.find() }
     if request.step == .plan { try await erasure.count() } else { try await erasure.erase() }
     return erasure.outcome
   }
 
   private init(_ request: ErasureRequest, _ settings: ImagingSettings, _ files: Documents) throws {
-    let service = try ServiceConnection(endpoint: settings.endpoint, region: settings.region)
+    let service = try ServiceConnection(
+      endpoint: settings.endpoint, streamsEndpoint: settings.streamsEndpoint, region: settings.region)
     var registry = MetricRegistry()
     self.request = request
     self.files = files
@@ -57,6 +58,18 @@ package struct ImageErasure {
     outcome.keep(
       "image sets that name the patient or share a study, but may be somebody else's", in: "images",
       until: "you delete them", names: held.map { "\($0.study.datastore)/\($0.imageSet)" })
+  }
+
+  /// The index may be older than the table. A series that came after its study's erasure stays.
+  private mutating func findLeftovers() async throws {
+    guard let starts = request.erasedStudies, !starts.isEmpty else { return }
+    for datastore in try await images.index.catalogue.all(DatastoreRecord.shelf).map(\.name) {
+      for try await study in images.index.studies(in: datastore) {
+        guard let start = starts[RecordKey.digest([study.value.place.uid])] else { continue }
+        let series = try await images.index.imageSets(of: study.value.place).map(\.value)
+        own += series.filter { EpochTime.text(ms: $0.createdAtMs) <= start }
+      }
+    }
   }
 
   /// A chart vouches for the series that it shows. Any other must name the patient itself.

@@ -148,7 +148,8 @@ struct ErasureScan {
   }
 
   private mutating func add(_ message: KeptItem) {
-    let verdict = person.verdict(onMessage: message.rawMessage?.bytes ?? [])
+    let isNoted = job.ids(in: \.messages).contains(message.key.sort)
+    let verdict = isNoted ? .own : person.verdict(onMessage: message.rawMessage?.bytes ?? [])
     if verdict == .own, cameBefore(message.receivedAt) {
       survey.messages.insert(message.key.sort)
     } else if verdict != .foreign {

@@ -1,6 +1,6 @@
 /// What the table has of a patient, and what else may name that patient. It holds no name and no record number.
 package struct ErasureSurvey: Sendable {
-  package struct File: Hashable, Sendable {
+  package struct File: Codable, Hashable, Sendable {
     /// Nil for a PDF that filing may have written without its item.
     package let bucket: String?
     package let key: String

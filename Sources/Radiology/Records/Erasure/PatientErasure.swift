@@ -11,6 +11,14 @@ internal import Tables
 package struct PatientErasure: Sendable {
   package typealias StudyClaims = (isJoined: Bool, isDisputed: Bool)
 
+  /// The ids of what is known to be the patient's, although no chart leads to it.
+  struct Strays {
+    var studies: [String] = []
+    var messages: [String] = []
+
+    var isEmpty: Bool { studies.isEmpty && messages.isEmpty }
+  }
+
   /// A transaction takes 4 MB, and a guard repeats its item.
   private static let deletesMax = 5
   private static let pointersMax = 90
@@ -52,7 +60,9 @@ package struct PatientErasure: Sendable {
   package func startedAt() async throws -> String? { try await job().startedAt }
 
   /// Writes the job and closes the chart.
-  package func begin() async throws {
+  package func begin() async throws { try await begin(at: HL7Time.now.preciseISO, adding: Strays()) }
+
+  func begin(at time: String, adding strays: Strays) async throws {
     try await retrying {
       let profiles = try await PatientIndex(set: WorkingSet(table)).follow(patient).profiles
       guard profiles.count == 1 else {
@@ -62,7 +72,9 @@ package struct PatientErasure: Sendable {
       let charts = try await knownCharts()
       let job = try await job()
       job.entityType = "ERASURE"
-      job.startedAt = job.startedAt ?? HL7Time.now.preciseISO
+      job.startedAt = job.startedAt ?? time
+      job.add(strays.studies, to: \.studies)
+      job.add(strays.messages, to: \.messages)
       job.add(charts, to: \.charts)
       job.add(profile.presentNumbers.map { job.digest(of: $0.number, authority: $0.authority) }, to: \.numbers)
       if profile.exists { profile.isBeingErased = true }
@@ -185,13 +197,18 @@ package struct PatientErasure: Sendable {
 
   private func removeProfiles(of survey: ErasureSurvey) async throws {
     for chart in survey.charts.subtracting([patient]).sorted() + [patient] {
-      try await edit([Patient.key(chart), ErasedChart.key(chart)]) { item in
-        guard item.key.patient == nil else { return item.delete() }
-        let erased = ErasedChart(item)
-        erased.entityType = "ERASED_CHART"
-        erased.survivor = patient
-        if chart == patient { erased.charts = survey.charts.sorted().map { ErasedID([\.id: $0]) } }
-      }
+      try await mark(chart, erasedWith: patient, charts: survey.charts)
+    }
+  }
+
+  /// Puts an ``ErasedChart`` in the place of a profile.
+  func mark(_ chart: String, erasedWith survivor: String, charts: Set<String>) async throws {
+    try await edit([Patient.key(chart), ErasedChart.key(chart)]) { item in
+      guard item.key.patient == nil else { return item.delete() }
+      let erased = ErasedChart(item)
+      erased.entityType = "ERASED_CHART"
+      erased.survivor = survivor
+      if chart == survivor { erased.charts = charts.sorted().map { ErasedID([\.id: $0]) } }
     }
   }
 

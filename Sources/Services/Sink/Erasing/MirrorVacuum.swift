@@ -7,6 +7,8 @@ package struct MirrorVacuum {
   /// Everybody who needs the table waits behind the request for its lock.
   private static let lockWait = "3s"
   private static let busyStates = ["55P03", "40P01"]
+  private static let notAllowed = "42501"
+  private static let cancelled = "57014"
   /// The sink's own tables, and those that it fills.
   private static let tables = """
     SELECT c.oid::regclass FROM pg_class c WHERE relkind IN ('r', 'p') AND pg_table_is_visible(c.oid) AND (
@@ -27,16 +29,17 @@ package struct MirrorVacuum {
   ///
   /// - Returns: the tables that may still have old values, and the position of the log that standbys must reach.
   package func run() throws -> (skipped: [String], position: String) {
-    try connection.script("SET statement_timeout = 0; SET lock_timeout = '\(Self.lockWait)'")
+    // A pooler would pass a session's settings on to its other clients.
+    if !connection.isPooled { try connection.script(Self.limits(for: "SESSION")) }
     let found = try connection.query(Self.tables)
     let names = (0..<found.count).compactMap { found.text($0, 0) }
     // Statistics hold samples of the values.
-    for name in names { try whenFree { try connection.script("ANALYZE \(name)") } }
+    for name in names { try whenFree { try limited("ANALYZE \(name)") } }
     var skipped = try dropStatisticsOfEmptyTables(among: names)
     let files = try TableRewrite(on: connection)
     try waiting(for: "an open transaction, or a standby's query") { try !files.mustWait(on: connection) }
     for name in names + ["pg_statistic"] {
-      try whenFree { if try !files.rewrite(name, on: connection) { skipped.append(name) } }
+      try whenFree { if try !rewrite(name, files) { skipped.append(name) } }
     }
     return (skipped, try connection.query("SELECT pg_current_wal_flush_lsn()").text(0, 0) ?? "0/0")
   }
@@ -65,12 +68,36 @@ package struct MirrorVacuum {
     for row in 0..<columns.count {
       let words = (0..<3).map { columns.text(row, $0) ?? "" }
       do {
-        try whenFree { try connection.script("ALTER TABLE \(words[0]) ALTER COLUMN \(words[1]) TYPE \(words[2])") }
+        try whenFree { try limited("ALTER TABLE \(words[0]) ALTER COLUMN \(words[1]) TYPE \(words[2])") }
       } catch let error as PostgresError where !error.isConnectionLost {
         refused.insert("statistics of \(words[0])")
       }
     }
     return refused.sorted()
+  }
+
+  private static func limits(for scope: String) -> String {
+    "SET \(scope) statement_timeout = 0; SET \(scope) lock_timeout = '\(lockWait)'"
+  }
+
+  /// The statements of one script are one transaction.
+  private func limited(_ sql: String) throws { try connection.script("\(Self.limits(for: "LOCAL")); \(sql)") }
+
+  /// `VACUUM` cannot run in a transaction, so behind a pooler it has the role's own limits.
+  private func rewrite(_ name: String, _ files: TableRewrite) throws -> Bool {
+    guard connection.isPooled else { return try files.rewrite(name, on: connection) }
+    do {
+      // Without a limit, it would keep everybody waiting behind a long transaction. So this waits first.
+      try limited("LOCK TABLE \(name)")
+    } catch let error as PostgresError where error.sqlState == Self.notAllowed {
+      // The owner of a database may rewrite its catalogues, but not lock them.
+    }
+    do {
+      return try files.rewrite(name, on: connection)
+    } catch let error as PostgresError where error.sqlState == Self.cancelled {
+      throw SinkError(
+        "VACUUM FULL \(name) was cancelled. Behind a pooler, the sink's role needs a longer statement_timeout")
+    }
   }
 
   private func whenFree(_ work: () throws -> Void) throws {
