@@ -60,6 +60,7 @@ package struct BackupService: Sendable {
     case .restoreTableFromBackup: try RestoreFromBackup.run(body, self, exchange)
     case .restoreTableToPointInTime: try RestoreToPointInTime.run(body, self, exchange)
     case .describeRestore: try DescribeRestore.run(body, exchange)
+    case .awaitArchive: try AwaitArchive.run(body, self, exchange)
     case .listArchivedTables: try RegionRecovery.list(body, self, exchange)
     case .adoptBackups: try RegionRecovery.adoptBackups(self, exchange)
     case .restoreArchivedUsers: try RestoreArchivedUsers.run(self, exchange)
