@@ -120,6 +120,15 @@ def test_empty_nodes_start_only_if_the_archive_is_known_to_be_empty(real, site, 
     assert "known to be empty" in refused(fresh, *words)
 
 
+def test_a_cluster_of_an_earlier_release_begins_no_archive_on_a_mount_point(site, archive, tmp_path):
+    real = start(site, archive, "backup: true")
+    real.run("cluster", "down")
+    (real.data / "archive-identity.us-east-1").unlink()
+    archive.rename(tmp_path / "away")
+    assert "is empty" in refused(real, *UP)
+    assert not archive.exists()
+
+
 def test_protections_and_stores_go_only_by_name(site, archive):
     real = start(site, archive, "backup: true\nauthentication: required\naudit: required\n")
     real.run("backup", "verify")

@@ -104,7 +104,7 @@ struct RestorePlan: Sendable {
           "a restore to another time is not finished; nothing was changed.\n"
             + "  To finish it, leave out --time. To begin anew, add --discard-nodes.")
       }
-      recovery = recovery.continuing(to: earlier)
+      recovery.time = earlier
     } else if earlier != nil, recovery.time == nil {
       throw CommandError(
         "a restore to an earlier time is not finished, so the archive's newest tables may not fit each other; "

@@ -34,6 +34,10 @@ package struct RecoveryReport: BackupReport {
   /// A line for each service that clients connect to.
   package var addresses: [String] = []
   package var isTrial = false
+  /// With `backup: true`, only a table that somebody has exempted lacks recovery.
+  package var wasBackedUp = false
+  /// What a printed command needs to reach the cluster, with a leading blank.
+  package var dataFlag = ""
   /// The lost cluster had other stores, but no table to restore.
   package var hadNoTables = false
   /// What has not started, such as the sink.
@@ -129,11 +133,12 @@ package struct RecoveryReport: BackupReport {
     }
     lines += missing
     if tables.contains(where: { $0.isRestored && !$0.copy.isBackup }) {
-      lines.append("Times before the loss stay restorable: gantry backup restore --table NAME --time TIME --to NEW")
+      lines.append(
+        "Times before the loss stay restorable: gantry backup restore --table NAME --time TIME --to NEW\(dataFlag)")
     }
     lines.append("Backups listed: \(backups).")
     lines += damagedBackups.map { "The backup \($0) is damaged and is not listed." }
-    lines.append(Self.note)
+    if !wasBackedUp { lines.append(Self.note) }
     lines += allStores.map(\.line)
     lines += addresses
     if let warning { lines.append(warning) }
@@ -186,14 +191,5 @@ extension RecoveryReport.Table {
       "source": .text(refillSource != nil ? "replica" : copy.isBackup ? "backup" : "recovery"),
       "masked": .bool(copy.isMasked), "failure": .text(failure),
     ])
-  }
-}
-
-extension TableRecovery {
-  /// The same recovery, to the time of an unfinished restore.
-  package func continuing(to time: BackupTime?) -> TableRecovery {
-    var continued = TableRecovery(time: time, usesBackups: usesBackups)
-    continued.needsArchive = needsArchive
-    return continued
   }
 }

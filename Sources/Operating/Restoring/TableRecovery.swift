@@ -9,7 +9,7 @@ package struct TableRecovery: Sendable {
   private static let restoresMax: Int = 4
 
   /// Nil: as late as possible.
-  package let time: BackupTime?
+  package var time: BackupTime?
   /// Whether a table without recovery comes back from its newest backup.
   let usesBackups: Bool
   /// False: a region with an empty archive gets only its global tables.

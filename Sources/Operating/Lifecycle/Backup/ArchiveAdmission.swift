@@ -51,6 +51,7 @@ package struct ArchiveAdmission: Sendable {
     if !waivers.takesOver { try owners.requireNoOther() }
     // A trial may have deleted what the real cluster's record lists.
     for survey in trusted where !folder.isTrial {
+      try requireEarlierBackup(survey)
       try requireStores(survey)
       try requireFinishedRestore(survey)
       try requireNodes(survey)
@@ -116,6 +117,16 @@ package struct ArchiveAdmission: Sendable {
     let serve = "\(repair)\n  To serve without backups, add --without-archive."
     guard isLost else { return serve }
     return "\(serve) If the archive is lost, then run:\n    gantry backup adopt --data \(ShellWord.quoted(folder.path))"
+  }
+
+  /// A cluster of an earlier release remembers no archive. With `backup: true` it has written to one all the same.
+  private func requireEarlierBackup(_ survey: ArchiveSurvey) throws {
+    let hasBackedUp = folder.backsUp && (try? ClusterState.load(folder))?.isLoaded == true
+    guard hasBackedUp, !folder.remembersArchive(of: survey.region), !waivers.takesOver else { return }
+    guard try ArchiveOwnership(survey.archive)?.isUsed() == false else { return }
+    throw refusal(
+      "this cluster has 'backup: true', but \(survey.place) is empty",
+      "Mount its disk, or correct the setting 'archive'. To begin a new archive there, add --take-over.")
   }
 
   private func requireStores(_ survey: ArchiveSurvey) throws(CommandError) {
