@@ -72,7 +72,6 @@ package struct ClusterRestore: Sendable {
     }
     report.hadNoTables = plan.hadNoTables
     report.wasBackedUp = plan.wasBackedUp
-    report.dataFlag = " --data \(ShellWord.quoted(folder.path))"
     report.stores += plan.triggers.outcomes(hasNewTables: report.hasNewTables, restoredTimeMs: report.streamStartMs)
     report.isTrial = folder.isTrial
     report.endpoint = try ClusterDescription.load(folder)?.regions.first?.endpoint

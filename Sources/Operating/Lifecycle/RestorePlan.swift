@@ -69,6 +69,7 @@ struct RestorePlan: Sendable {
     }
     let omitted = try await Self.checkArchive(restore, topology, scope, recovery, hadNoTables: archived.hadNoTables)
     if restore.readArchive != nil || archived.hadNoTables { recovery.needsArchive = false }
+    recovery.dataFlag = " --data \(ShellWord.quoted(folder.path))"
     self.recovery = recovery
 
     let renewsFirstRegion = !serves && !resumes && !mayKeepNodes && names.contains(topology.regions[0].name)

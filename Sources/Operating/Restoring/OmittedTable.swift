@@ -7,33 +7,35 @@ package struct OmittedTable: Equatable, Sendable {
   package let reason: String
 
   /// - Parameter chosen: the copies that are restored. Each also fills its replicas.
-  package static func all(among copies: [ArchivedCopy], chosen: [ArchivedCopy], at time: BackupTime?) -> [OmittedTable]
-  {
+  package static func all(
+    among copies: [ArchivedCopy], chosen: [ArchivedCopy], at time: BackupTime?, dataFlag: String = ""
+  ) -> [OmittedTable] {
     Dictionary(grouping: copies) { [$0.region, $0.table] }.values.compactMap { (own: [ArchivedCopy]) -> OmittedTable? in
       let (table, region): (String, String) = (own[0].table, own[0].region)
       for copy: ArchivedCopy in chosen where copy.table == table {
         if copy.region == region || own.contains(where: copy.isReplica) { return nil }
       }
-      return OmittedTable(table: table, region: region, reason: reason(own, at: time))
+      return OmittedTable(table: table, region: region, reason: reason(own, at: time, dataFlag))
     }.sorted { ($0.table, $0.region) < ($1.table, $1.region) }
   }
 
-  private static func reason(_ own: [ArchivedCopy], at time: BackupTime?) -> String {
+  private static func reason(_ own: [ArchivedCopy], at time: BackupTime?, _ dataFlag: String) -> String {
     let newest: ArchivedCopy? = ArchivedCopy.newest(of: own, at: time)
     if let newest, !newest.isDeleted { return "its newest copy is a backup, and --recovery-only leaves those out" }
     let off: BackupTime? = own.filter { $0.isSwitchedOff && $0.latest <= time ?? $0.latest }.map(\.latest).max()
     if let newest, off ?? newest.latest <= newest.latest {
       return "it was deleted at \(newest.latest). If it was restored or made again, the new table is not in the "
-        + "archive. \(wayBack(own))"
+        + "archive. \(wayBack(own, dataFlag))"
     }
     return off.map { "its point-in-time recovery was switched off at \($0), and it has no backup" }
       ?? onlyLater
   }
 
   /// The name is another one, because the topology may have made the table anew.
-  private static func wayBack(_ own: [ArchivedCopy]) -> String {
+  private static func wayBack(_ own: [ArchivedCopy], _ dataFlag: String) -> String {
     guard let backup = own.filter(\.isBackup).max(by: { $0.latest < $1.latest }) else { return "It has no backup." }
     let arn = "arn:aws:dynamodb:\(backup.region):000000000000:table/\(backup.table)/backup/\(backup.id)"
     return "For the old one: gantry backup restore --region \(backup.region) --backup \(arn) --to \(backup.table).old"
+      + dataFlag
   }
 }

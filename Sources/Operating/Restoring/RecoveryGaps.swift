@@ -67,7 +67,7 @@ struct RecoveryGaps {
         [own.table], in: region,
         "it has the items of \(source.region). Any writes that this region had not sent there are missing. To compare: "
           + "`gantry backup restore --region \(region) --table \(own.table) --time \(own.latest.exact) "
-          + "--to \(own.table).unsent`")
+          + "--to \(own.table).unsent\(report.dataFlag)`")
     }
   }
 

@@ -36,8 +36,8 @@ package struct RecoveryReport: BackupReport {
   package var isTrial = false
   /// With `backup: true`, only a table that somebody has exempted lacks recovery.
   package var wasBackedUp = false
-  /// What a printed command needs to reach the cluster, with a leading blank.
-  package var dataFlag = ""
+  /// See ``TableRecovery/dataFlag``.
+  var dataFlag = ""
   /// The lost cluster had other stores, but no table to restore.
   package var hadNoTables = false
   /// What has not started, such as the sink.

@@ -14,6 +14,8 @@ package struct TableRecovery: Sendable {
   let usesBackups: Bool
   /// False: a region with an empty archive gets only its global tables.
   package var needsArchive = true
+  /// What a printed command needs to reach the cluster, with a leading blank.
+  package var dataFlag = ""
 
   package init(time: BackupTime? = nil, usesBackups: Bool = true) {
     self.time = time
@@ -23,6 +25,7 @@ package struct TableRecovery: Sendable {
   /// - Parameter regions: a client for each region to restore. The other regions only refill global tables.
   package func run(_ regions: [BackupClient]) async throws -> RecoveryReport {
     var report = RecoveryReport()
+    report.dataFlag = dataFlag
     let survey = try await RegionSurvey(regions, at: time)
     if needsArchive, survey.copies.isEmpty { throw Self.noArchive(of: regions.map(\.client.region)) }
     report.silentRegions = survey.silent.map { "\($0.region) (\($0.cause))" }
@@ -36,7 +39,7 @@ package struct TableRecovery: Sendable {
       !report.tables.contains { $0.copy.table == copy.table && $0.copy.region == copy.region }
     }
     let chosen = choose(among: copies)
-    report.omitted = OmittedTable.all(among: copies, chosen: chosen, at: time)
+    report.omitted = OmittedTable.all(among: copies, chosen: chosen, at: time, dataFlag: dataFlag)
     try await restore(chosen, survey, &report)
     await replicas.spread(&report)
     // Last, so that no user gets at a replica before its policies are back.
