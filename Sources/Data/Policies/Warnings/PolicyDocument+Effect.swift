@@ -20,13 +20,20 @@ extension PolicyDocument {
 }
 
 extension PolicyStatement {
+  /// The services that Amazon's own policies leave out with `NotAction`.
+  private static let accountServices = ["iam", "organizations", "account"]
   private static let accountKeys = ["aws:principalaccount", "aws:resourceaccount", "s3:resourceaccount"]
 
   fileprivate var unknownActions: [String] {
-    actions.entries.filter { !PolicyActions.isChecked($0) }.map { pattern in
+    actions.entries.filter { !PolicyActions.isChecked($0) && !leavesOutOtherService($0) }.map { pattern in
       let advice = PolicyActions.advice(for: pattern.text) ?? "Correct or remove it."
       return "names \(pattern.text), which is no action that Gantry checks. \(advice)"
     }
+  }
+
+  /// `NotAction` with `iam:*` still takes effect for every action here. With a mistyped name it would cover too much.
+  private func leavesOutOtherService(_ pattern: WildcardPattern) -> Bool {
+    actions.isInverted && Self.accountServices.contains { pattern.text.hasPrefix("\($0):") }
   }
 
   fileprivate var unknownKeys: [String] {
