@@ -151,8 +151,9 @@ def test_a_restore_brings_deleted_documents_back_or_fails(start):
     s3.delete_object(Bucket="forms", Key="a")
 
     lose(cluster, "archive.d/us-east-1/documents")
+    assert "lacks documents/" in attempt(cluster, "cluster", "restore").stderr
     for _ in range(2):
-        failed = attempt(cluster, "cluster", "restore", "--json")
+        failed = attempt(cluster, "cluster", "restore", "--without", "documents", "--json")
         assert failed.returncode == 1 and 'FAILED: scans "STANDARD"' in failed.stderr
         assert "documents are missing" in json.loads(failed.stdout)["documentFailure"]
 
@@ -192,7 +193,7 @@ def test_documents_without_a_backup_are_not_lost_in_silence(start, tmp_path):
     assert f"no longer reads documents from {tmp_path}/cold/GLACIER_IR" in up(tmp_path).stderr
     (tmp_path / "topology.yaml").write_text(REGION + topology)
     lose(cluster)
-    shutil.copytree("data", "copy")
+    shutil.copytree("data", "copy", ignore=shutil.ignore_patterns("archive*"))
     assert "both would write to the documents" in up(tmp_path, "copy").stderr
     failed = attempt(cluster, "cluster", "restore")
     assert failed.returncode == 1 and "the documents are NOT restored" in failed.stderr

@@ -151,7 +151,8 @@ def test_another_user_cannot_join_as_a_coordinator(cluster, tmp_path):
 def test_another_user_cannot_take_the_place_of_a_stopped_node(cluster, tmp_path):
     settings = re.sub(r"(?m)^archive: .*", "", (cluster.data / "n1/settings.yaml").read_text())
     cluster.run("cluster", "stop", "n1")
-    with tempfile.TemporaryDirectory() as folder:
+    # The tests' own temporary folder may be closed to other users.
+    with tempfile.TemporaryDirectory(dir="/tmp") as folder:
         os.chown(folder, 65534, -1)
         with of_other_user("node", re.sub(r"(?m)^data: .*", f"data: {folder}/data", settings), tmp_path):
             eventually(lambda: "as one user" in cluster.text("cluster", "logs", "c1"))

@@ -91,7 +91,8 @@ package struct ClusterRestore: Sendable {
   /// A full disk must not hold up a restore. It then takes no half-restored tables either.
   private func note(_ step: UnfinishedRestore.Step, of plan: RestorePlan) async {
     let restore = UnfinishedRestore(step: step, timeMs: plan.recovery.time?.milliseconds)
-    do { try await BackgroundThread.run { try restore.note(for: plan.names, plan.topology, in: folder) } } catch {
+    do { try await BackgroundThread.run { try restore.note(for: plan.archivedNames, plan.topology, in: folder) } } catch
+    {
       progress("warning: the archive cannot remember this restore: \(error)")
     }
   }

@@ -20,6 +20,8 @@ struct RestorePlan: Sendable {
   let wasBackedUp: Bool
   let hadNoTables: Bool
   let admission: ArchiveAdmission
+  /// The regions whose archive holds data. The others' stay empty, which tells that they never had a backup.
+  let archivedNames: [String]
   /// It is made before the triggers' state changes.
   let triggers: TriggerGaps
   /// Whether the regions start with empty nodes. Otherwise they only get what they lack.
@@ -46,8 +48,9 @@ struct RestorePlan: Sendable {
     }
     if !folder.isTrial { try PostgresBackup.require(for: topology, folder) }
     let admission = ArchiveAdmission(folder, topology, restore.waivers)
-    let unfinished = try await BackgroundThread.run { try admission.admitRestore(of: names) }.compactMap(\.unfinished)
-      .first
+    let surveys = try await BackgroundThread.run { try admission.admitRestore(of: names) }
+    let unfinished = surveys.compactMap(\.unfinished).first
+    archivedNames = surveys.filter(\.holdsData).map(\.region)
     self.admission = admission
     triggers = TriggerGaps(topology, in: folder).only(in: names)
     owners = OwnerCheck(

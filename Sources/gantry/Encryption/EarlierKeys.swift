@@ -84,7 +84,9 @@ struct EarlierKeys {
         if !isRemembered, mayBeUnmounted(archive) {
           return "the archive \(archive) is empty, as if its disk were not mounted. Mount it, or make a first backup"
         }
-        if let need = try ArchivedUsers.need(ofEarlier: master, in: archive) { return advice(for: need, in: archive) }
+        if let need = try ArchivedUserRings.need(ofEarlier: master, in: archive) {
+          return advice(for: need, in: archive)
+        }
       } catch {
         return "the archive \(archive) may still need that key (\(error)). Repair that"
       }
@@ -100,7 +102,7 @@ struct EarlierKeys {
     return Files.names(in: folder.hasNodeSettings ? parent : path).isEmpty
   }
 
-  private func advice(for need: ArchivedUsers.Need, in archive: ArchiveSettings) -> String {
+  private func advice(for need: ArchivedUserRings.Need, in archive: ArchiveSettings) -> String {
     switch need {
     case .newestRecord:
       return "the archived users need that key. While the cluster is up, first run "

@@ -49,7 +49,7 @@ package struct ArchiveAdmission: Sendable {
     let regions = trusted.map(\.region)
     let owners = OwnerCheck(folder, topology, regions: regions, takesOver: waivers.takesOver, progress: progress)
     if !waivers.takesOver { try owners.requireNoOther() }
-    // A trial may have deleted what the real cluster's record lists.
+    // A trial writes nothing to the real archive, so its start can do no harm there.
     for survey in trusted where !folder.isTrial {
       try requireEarlierBackup(survey)
       try requireStores(survey)

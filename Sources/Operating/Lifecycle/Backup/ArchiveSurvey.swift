@@ -21,8 +21,10 @@ package struct ArchiveSurvey: Sendable {
     self.region = region
     self.archive = archive
     doubt = try ArchiveOwnership(archive)?.doubt()
-    stores = try ArchivedStore.present(in: store)
-    record = try? RegionRecord.newest(in: store)
+    // What a trial deletes is not lost.
+    let real = archive.origin.map { openArchive($0) } ?? store
+    stores = try ArchivedStore.present(in: real)
+    record = try? RegionRecord.newest(in: real)
     unfinished = try UnfinishedRestore.find(in: store)
   }
 

@@ -5,7 +5,7 @@ internal import ObjectStores
 package import Settings
 
 /// The users' rings that an unencrypted archive holds under the generated master key. No rotation can wrap them anew.
-package enum ArchivedUsers {
+package enum ArchivedUserRings {
   package enum Need {
     /// The running cluster replaces its record.
     case newestRecord
