@@ -49,6 +49,13 @@ def run_printed(message):
     return gantry(*shlex.split(command))
 
 
+def interrupt(cluster, archive, step, *flags):
+    with subprocess.Popen([BINARY, *RESTORE, *map(str, flags), "--data", cluster.data]) as restore:
+        while restore.poll() is None and not (archive / "us-east-1/cluster/restore" / step).exists():
+            time.sleep(0.002)
+        restore.kill()
+
+
 def test_a_missing_archive_gets_nothing_and_keeps_its_period(real, archive, tmp_path):
     earliest = recovery(client(real), "orders")["EarliestRestorableDateTime"]
     real.run("cluster", "down")
@@ -104,6 +111,22 @@ def test_the_archive_of_another_cluster_is_left_alone(real, site, archive, tmp_p
     assert "the backup of another cluster" in refused(real, "backup", "adopt")
     real.run("cluster", "down", "--wipe")
     assert contents(foreign) == before
+
+
+@pytest.mark.long
+def test_an_empty_start_on_a_new_machine_is_undone_by_the_printed_command(site, archive, tmp_path):
+    real = start(site, archive, "backup: true")
+    put(client(real), "orders", "first")
+    real.run("backup", "verify")
+    real.run("cluster", "down", "--wipe")
+    away = archive.rename(tmp_path / "away")
+    assert "Mount its disk" in refused(real, *RESTORE, "--topology", real.topology)
+    real.run(*UP, "--topology", real.topology, "--port", 0)
+    real.run("backup", "verify")
+    archive.rename(tmp_path / "under-the-mount-point")
+    away.rename(archive)
+    run_printed(refused(real, "backup", "adopt"))
+    assert keys(client(real), "orders") == ["first"]
 
 
 def test_empty_nodes_start_only_if_the_archive_is_known_to_be_empty(real, site, tmp_path):
@@ -163,11 +186,7 @@ def test_a_time_that_changes_nothing_or_has_two_meanings_is_refused(real):
 def test_an_interrupted_restore_is_finished_at_its_own_time(real, archive, step):
     moment = recovery(client(real), "orders")["LatestRestorableDateTime"].timestamp()
     put(client(real), "orders", "mistake")
-    words = [BINARY, *RESTORE, "--discard-nodes", "--time", str(moment), "--data", real.data]
-    with subprocess.Popen(words) as restore:
-        while restore.poll() is None and not (archive / "us-east-1/cluster/restore" / step).exists():
-            time.sleep(0.002)
-        restore.kill()
+    interrupt(real, archive, step, "--discard-nodes", "--time", moment)
     real.run("cluster", "down")
     assert "is not finished" in real.attempt("backup", "verify").stdout
     assert "not finished" in refused(real, *RESTORE, "--discard-nodes")
@@ -178,7 +197,8 @@ def test_an_interrupted_restore_is_finished_at_its_own_time(real, archive, step)
 
 
 @pytest.mark.long
-def test_one_command_takes_postgres_back_with_the_tables(site, archive):
+@pytest.mark.parametrize("is_interrupted", [False, True])
+def test_one_command_takes_postgres_back_with_the_tables(site, archive, is_interrupted):
     real = start(site, archive, "backup: true\nsink: {table: orders}")
     put(client(real), "orders", "first")
     psql(mirror(real), "CREATE TABLE paid AS SELECT 7 AS bill")
@@ -188,9 +208,12 @@ def test_one_command_takes_postgres_back_with_the_tables(site, archive):
     psql(mirror(real), "DROP TABLE paid")
     put(client(real), "orders", "mistake")
 
-    report = real.run(*RESTORE, "--discard-nodes", "--time", moment)
-    statuses = {each["store"]: each["status"] for each in report["stores"]}
-    assert statuses["postgres"] == statuses["mirror"] == "restored"
+    back = ["--discard-nodes", "--time", moment]
+    if is_interrupted:
+        interrupt(real, archive, "filling", *back)
+        real.run("cluster", "down")
+    report = real.run(*RESTORE, *[] if is_interrupted else back)
+    assert {each["store"]: each["status"] for each in report["stores"]}["mirror"] == "restored"
     assert psql(mirror(real), "SELECT bill FROM paid") == "7\n"
     assert keys(client(real), "orders") == ["first"]
     assert (real.data / "postgres/data.former/PG_VERSION").exists()

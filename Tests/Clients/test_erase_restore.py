@@ -94,6 +94,8 @@ def test_no_store_has_the_patient_after_a_loss_or_at_an_earlier_time(tmp_path):
         assert site.send(message("ADT^A40", pid("E1", "Erasmus^Enid||19700102|F"), "MRG|E2^^^GENERAL^MR", at="1000")) == "AA"
         backups = {name: local.run("backup", "create", "--table", name)["arn"] for name in CATALOGUES}
         local.text("patient", "erase", "E1", BORN)
+        for arn in backups.values():
+            assert "cannot be erased from a copy" in local.attempt("backup", "restore", "--backup", arn, "--to", "copy").stderr
 
         # PostgreSQL survives, so the sink stays down.
         for name in "n1", "c1":

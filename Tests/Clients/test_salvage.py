@@ -76,7 +76,7 @@ def test_both_commands_lead_to_the_newer_source(tmp_path_factory):
         shutil.rmtree(cluster.data / "n1/data")
         identity = (cluster.data / "n3/data/identity").read_bytes()
         assert "a salvage would lose changes of orders" in refusal(cluster, "restore")
-        assert "run `gantry cluster restore --discard-nodes`" in refusal(cluster, "salvage")
+        assert "run `gantry cluster restore --discard-nodes --data" in refusal(cluster, "salvage")
         assert "only the archive has" in json.dumps(cluster.command("salvage", "--ignore-archive", "--dry-run"))
         assert (cluster.data / "n3/data/identity").read_bytes() == identity
         assert not (cluster.data / "n3/data.compared").exists()

@@ -90,7 +90,8 @@ package struct ClusterRestore: Sendable {
 
   /// A full disk must not hold up a restore. It then takes no half-restored tables either.
   private func note(_ step: UnfinishedRestore.Step, of plan: RestorePlan) async {
-    let restore = UnfinishedRestore(step: step, timeMs: plan.recovery.time?.milliseconds)
+    let restore = UnfinishedRestore(
+      step: step, timeMs: plan.recovery.time?.milliseconds, hasPostgres: plan.renewsPostgres)
     do { try await BackgroundThread.run { try restore.note(for: plan.archivedNames, plan.topology, in: folder) } } catch
     {
       progress("warning: the archive cannot remember this restore: \(error)")
@@ -150,9 +151,11 @@ package struct ClusterRestore: Sendable {
     // If this fails, so does the erasure below, which says why.
     try? await closeErasedCharts()
     let database = report.stores.first { $0.store == "postgres" }
-    if plan.isNew && plan.hasServices || database?.status == .restored {
+    // A mirror that has survived may hold the lost last seconds, so only a person may rebind it.
+    let isEmptied = plan.isNew && plan.hasServices && database.map { $0.status != .kept } == true
+    if plan.renewsPostgres || isEmptied {
       let mirror = MirrorRestore(folder: folder, topology: plan.topology, progress: progress)
-      if let outcome = await mirror.run(postgres: database, report: report) { report.stores.append(outcome) }
+      if let outcome = await mirror.run(report: report) { report.stores.append(outcome) }
     }
     if wasHeldUp || !plan.keepsRunning || plan.isNew && plan.hasServices {
       report.warning = await complete(up)

@@ -16,9 +16,9 @@ struct MirrorRestore {
   let topology: Topology
   let progress: @Sendable (String) -> Void
 
-  /// Nil if PostgreSQL has survived or is not the cluster's own. Then a person rebinds the mirror.
-  func run(postgres: StoreOutcome?, report: RecoveryReport) async -> StoreOutcome? {
-    guard topology.postgres != nil, let postgres, postgres.status != .kept,
+  /// Nil if PostgreSQL is not the cluster's own. Then a person rebinds the mirror.
+  func run(report: RecoveryReport) async -> StoreOutcome? {
+    guard topology.postgres != nil,
       let sink = (try? ClusterDescription.ofRunning(folder))?.processes.first(where: { $0.role == .sink }),
       let table = topology.sink?.table, let url = sink.postgres
     else { return nil }

@@ -46,8 +46,8 @@ struct PostgresRecovery: Sendable {
     let advice =
       restore.goesBack
       ? "to take it back in time, add --discard-nodes"
-      : "to give it up, stop the cluster and move that folder away. If the nodes have started empty too, "
-        + "restore with --discard-nodes and a --time before the loss"
+      : "to give it up, stop the cluster and move that folder away. If the nodes have started empty too, add "
+        + "--discard-nodes, and also a --time before the loss if they have written to this archive"
     let state = restore.goesBack ? "with its commits after --time" : "which is older than the backup or another one"
     return restore.displacedPaths.map {
       let what = "the database in \($0), \(state) (it stays on disk as \($0).former)"

@@ -17,6 +17,8 @@ struct RestorePlan: Sendable {
   let keepsRunning: Bool
   let owners: OwnerCheck
   let postgres: PostgresRestore
+  /// Whether this run or an interrupted one restores PostgreSQL.
+  let renewsPostgres: Bool
   let wasBackedUp: Bool
   let hadNoTables: Bool
   let admission: ArchiveAdmission
@@ -80,6 +82,7 @@ struct RestorePlan: Sendable {
       try PostgresRestore(folder, topology, timeMs: timeMs, goesBack: timeMs != nil && renewsFirstRegion)
     }
     self.postgres = postgres
+    renewsPostgres = postgres.isNeeded || unfinished?.hasPostgres == true
     if timeMs != nil, serves, !resumes, !postgres.isNeeded { throw Self.refusalOfTime }
     // The cluster cannot start without PostgreSQL's data, but its nodes need no restore.
     isNew = !serves && !resumes && !(postgres.isNeeded && mayKeepNodes)

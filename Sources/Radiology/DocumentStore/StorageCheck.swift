@@ -73,6 +73,10 @@ package struct StorageCheck: Sendable {
   private func space(of tier: StorageClass?, wasUsed: Bool) throws -> DiskSpace? {
     guard var path = folder(of: tier) else { return nil }
     if wasUsed, Files.isMissing(path) {
+      // A repair cannot write to a cluster's archive before the cluster has adopted it.
+      if tier == nil, documents.settings.archive?.claimant != nil {
+        throw ServiceHealth.Failure("is gone (mount it; if it is lost, see: gantry backup adopt --help)")
+      }
       throw ServiceHealth.Failure("is gone (mount it; if it is lost, create \(path) and run: gantry documents repair)")
     }
     // The first write makes the folder.

@@ -37,7 +37,8 @@ struct AdoptCommand: AsyncParsableCommand {
     guard folder.isLocked() else {
       throw CommandError("the cluster does not run; first run: \(folder.command("up --detach --without-archive"))")
     }
-    try adopt(folder.archives)
+    let topology = try ClusterState.load(folder)?.lastTopology ?? "FILE"
+    try adopt(folder.archives, otherwise: ArchiveAdmission.adviceToReplace(folder, topology))
     try ErasureList.archive(in: folder)
     let report = try await fill(folder)
     Terminal.print(options.json ? report.json : report.text)
@@ -49,13 +50,16 @@ struct AdoptCommand: AsyncParsableCommand {
     guard let archive = node.claimedArchive(settingsPath: try Files.resolved(config)) else {
       throw CommandError("\(config) names no archive")
     }
-    try adopt([archive])
+    try adopt(
+      [archive], otherwise: "To take it all the same, run: gantry backup take-over --config \(ShellWord.quoted(config))"
+    )
     let advice = "Wait until `gantry backup list` shows recovery for each table. Then run `gantry documents repair`."
     let answer = ["archive": archive.description, "cluster": node.cluster]
     Terminal.print(options.json ? JSONCoding.encode(answer) : "The cluster's archive is now \(archive). \(advice)")
   }
 
-  private func adopt(_ archives: [ArchiveSettings]) throws {
+  /// - Parameter otherwise: what else to do with the archive of another cluster.
+  private func adopt(_ archives: [ArchiveSettings], otherwise: String) throws {
     var doubted: [ArchiveOwnership] = []
     var losses: [Loss] = []
     for archive in archives {
@@ -63,7 +67,7 @@ struct AdoptCommand: AsyncParsableCommand {
       doubted.append(ownership)
       losses.append(Loss(.forget, "the recovery periods and backups that \(archive) lacks", .named))
       guard try ownership.hasOtherOwner() else { continue }
-      let advice = "name an empty place under 'archive'. \(ownership.advice)"
+      let advice = "name an empty place under 'archive'. \(otherwise)"
       losses.append(Loss(.overwrite, "the backup of another cluster in \(archive)", .lastCopy(advice: advice)))
     }
     try loss.approve(losses, asJSON: options.json)

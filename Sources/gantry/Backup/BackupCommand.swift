@@ -70,8 +70,10 @@ struct RestoreBackupCommand: AsyncParsableCommand {
   func run() async throws {
     try await options.report { client in
       let found = try await source.find(client)
+      let folder = try options.target.folder()
+      try await ErasureReplay.requireErasable(to, from: found, in: folder)
       let report = try await client.restore(found, into: to)
-      try await ErasureReplay.run(in: to, restoredFrom: found, client, folder: try options.target.folder())
+      try await ErasureReplay.run(in: to, restoredFrom: found, client, folder: folder)
       return report
     }
   }

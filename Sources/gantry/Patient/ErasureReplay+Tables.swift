@@ -8,6 +8,19 @@ internal import Topology
 
 /// The restores that bring back single tables, or that have no cluster's folder.
 extension ErasureReplay {
+  /// Comes before `gantry backup restore`. Only its service can erase a patient from a catalogue, and none works on a copy.
+  static func requireErasable(_ table: String, from source: RestoreSource, in folder: DataFolder?) async throws {
+    if case .table(_, at: nil) = source { return }
+    guard let folder, let topology = lastTopology(of: folder) else { return }
+    let catalogues = topology.bucketOwners.map(\.table) + [topology.documents?.table].compactMap(\.self)
+    guard catalogues.contains(source.tableName), !catalogues.contains(table) else { return }
+    guard try await !entries(in: folder).isEmpty else { return }
+    throw CommandError(
+      "an earlier state of \(source.tableName) may show erased patients, and they cannot be erased from a copy; "
+        + "nothing was changed. To look at that time, run: gantry cluster restore --trial --time TIME --from "
+        + "\(ShellWord.quoted(folder.path)) --data NEW_FOLDER")
+  }
+
   /// Follows `gantry backup restore`.
   ///
   /// - Parameter folder: nil for a restore at an endpoint.
@@ -82,8 +95,11 @@ extension ErasureReplay {
   }
 
   private static func isUsedByServices(_ table: String, in folder: DataFolder) -> Bool {
-    guard let source = (try? ClusterState.load(folder))?.lastTopology else { return false }
-    return (try? Topology.load(source, for: folder))?.neededTables.contains(table) == true
+    lastTopology(of: folder)?.neededTables.contains(table) == true
+  }
+
+  private static func lastTopology(of folder: DataFolder) -> Topology? {
+    (try? ClusterState.load(folder)).flatMap { try? Topology.load($0.lastTopology, for: folder) }
   }
 }
 

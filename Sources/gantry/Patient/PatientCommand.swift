@@ -101,6 +101,9 @@ struct ErasePatientCommand: AsyncParsableCommand {
     if let copy, copy != department.table.name {
       let region = BackupClient(department.service.client) { _ in }
       guard try await region.tables().contains(copy) else { throw CommandError("there is no table \(copy)") }
+      guard try await RecordTable(copy, region.client).looksLikeDepartment() else {
+        throw CommandError("\(copy) is no copy of the patients' table. If it may show erased patients, delete it")
+      }
       outcome = await ErasureReplay.run(in: copy, copyOf: department.table.name, region, folder: department.folder)
     } else {
       outcome = await ErasureReplay.run(in: department.folder, waitSeconds: wait)

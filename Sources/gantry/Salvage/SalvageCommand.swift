@@ -127,8 +127,9 @@ struct SalvageCommand: AsyncParsableCommand {
   /// The archive may be lost too, and that must not hinder a salvage.
   private func lossAgainstArchive(_ source: SalvageSource) -> Loss? {
     do {
-      return try SourceComparison(source, includesReplicas: separateGlobalTables)?.salvageLoss(
-        isAccepted: ignoreArchive)
+      var comparison = try SourceComparison(source, includesReplicas: separateGlobalTables)
+      comparison?.dataFlag = options.dataFlag
+      return comparison?.salvageLoss(isAccepted: ignoreArchive)
     } catch {
       return Loss(.forget, "any newer changes in the archive, which could NOT be compared (\(error))", .named)
     }

@@ -142,7 +142,7 @@ package final class ArchiveOwnership: Sendable {
     }
   }
 
-  package var advice: String {
+  var advice: String {
     let command = claimant.folder == nil ? "gantry backup take-over --config FILE" : "gantry cluster up --take-over"
     return "To practise, use: gantry cluster restore --trial. To make this cluster the writer, stop both and run: "
       + command

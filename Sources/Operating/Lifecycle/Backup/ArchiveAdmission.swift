@@ -72,12 +72,18 @@ package struct ArchiveAdmission: Sendable {
     for survey in surveys {
       let isGivenUp = waivers.lacksArchive && !survey.holdsData
       if let doubt = survey.doubt, !isGivenUp, !takesOther(survey) {
-        let advice = survey.holdsData ? "To restore from it all the same, add --take-over" : Self.lostRegionAdvice
-        throw refusal(doubt, "Mount its disk, or correct the setting 'archive'. \(advice).")
+        let advice = survey.holdsData ? Self.adviceToReplace(folder, topology.source) : Self.lostRegionAdvice
+        throw refusal(doubt, "Mount its disk, or correct the setting 'archive'.\n  \(advice)")
       }
       try requireStores(survey)
     }
     return surveys
+  }
+
+  /// For a cluster that has started empty while the archive of the real one was not mounted.
+  package static func adviceToReplace(_ folder: DataFolder, _ topology: String) -> String {
+    let words = "restore --take-over --discard-nodes --topology \(ShellWord.quoted(topology))"
+    return "To replace this cluster by the one that is backed up there, run:\n    \(folder.command(words))"
   }
 
   func applyWaivers() throws(CommandError) {
@@ -85,7 +91,7 @@ package struct ArchiveAdmission: Sendable {
     try KeyFolder(of: folder).waiveAuthentication()
   }
 
-  private static let lostRegionAdvice = "To get only the global tables back, add --without-archive"
+  private static let lostRegionAdvice = "To get only the global tables back, add --without-archive."
 
   /// Nil with `archive: off`.
   private func survey(_ region: String) throws(CommandError) -> ArchiveSurvey? {
@@ -105,18 +111,20 @@ package struct ArchiveAdmission: Sendable {
 
   private func requireIdentities(_ surveys: [ArchiveSurvey]) throws(CommandError) {
     for survey in surveys where !takesOther(survey) && !waivers.lacksArchive {
-      if let doubt = survey.doubt { throw refusal(doubt, startAdvice(for: survey.region, isLost: true)) }
+      guard let doubt = survey.doubt else { continue }
+      let advice = startAdvice(for: survey.region, isLost: !survey.holdsData)
+      throw refusal(doubt, survey.holdsData ? "\(advice) \(Self.adviceToReplace(folder, topology.source))" : advice)
     }
   }
 
   private func startAdvice(for region: String, isLost: Bool) -> String {
-    let repair = isLost ? "Mount its disk, or correct the setting 'archive'." : "Repair it, and repeat the command."
+    let repair = "Mount its disk, or correct the setting 'archive'."
     if !isLost, topology.hasEmptyNodes(of: region, in: folder) {
       return "\(repair) The nodes have no data, so they start only if the archive is known to be empty."
     }
     let serve = "\(repair)\n  To serve without backups, add --without-archive."
-    guard isLost else { return serve }
-    return "\(serve) If the archive is lost, then run:\n    gantry backup adopt --data \(ShellWord.quoted(folder.path))"
+    let adopt = "gantry backup adopt --data \(ShellWord.quoted(folder.path))"
+    return isLost ? "\(serve) If the archive is lost, then run:\n    \(adopt)" : serve
   }
 
   /// A cluster of an earlier release remembers no archive. With `backup: true` it has written to one all the same.

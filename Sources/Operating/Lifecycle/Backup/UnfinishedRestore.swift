@@ -23,6 +23,8 @@ struct UnfinishedRestore: Codable, Sendable {
   var step: Step
   /// Of `--time`.
   var timeMs: Int?
+  /// Whether it restores PostgreSQL. A repeated restore finds that database, and must still bind its mirror.
+  var hasPostgres: Bool
 
   static func find(in store: any ObjectStore) throws -> UnfinishedRestore? {
     let names = try store.list(prefix: "cluster/restore/", after: nil, limit: Step.allCases.count).map(\.name)
