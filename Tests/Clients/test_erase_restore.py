@@ -87,6 +87,7 @@ def test_no_store_has_the_patient_after_a_loss_or_at_an_earlier_time(tmp_path):
     with running_cluster(tmp_path, WHOLE) as local:
         site = Site(local)
         site.examine("K1", "Keeper^Kim")
+        local.text("backup", "verify")
         objects, imports = site.objects(), site.imports
         charts = [site.examine("E1", "Erasmus^Enid"), site.examine("E2", "Erasmus^Edith")]
         before_merge = int(time.time()) + 1

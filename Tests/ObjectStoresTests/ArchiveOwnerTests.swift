@@ -36,6 +36,8 @@ import Testing
     #expect(failure { try second.put("a", []) }?.kind == .unavailable)
     #expect(failure { _ = try second.get("0") }?.kind == .unavailable)
     #expect(failure { _ = try second.list(prefix: "", after: nil, limit: 1) }?.kind == .unavailable)
+    // This is a beat that has passed its check just before.
+    #expect(failure { _ = try ArchiveOwnership(nodes[1])?.write(.running, after: nil) }?.kind == .unavailable)
     #expect(!FileManager.default.fileExists(atPath: "\(plain)"))
 
     try ArchiveOwnership(nodes[0])?.adopt()

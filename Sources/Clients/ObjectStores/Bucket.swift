@@ -29,17 +29,27 @@ package func openArchive(_ settings: ArchiveSettings, notedIn directory: String)
   return SealedStore(openPlace(of: settings), master: settings.encryption, marksFolder: directory) { nil }
 }
 
+/// For a command that only reads. Its listings leave the files of dead writers alone, and no fence is asked.
+package func openArchive(toRead settings: ArchiveSettings) -> any ObjectStore {
+  SealedStore(openPlainPlace(of: settings), master: settings.encryption) { nil }
+}
+
 func openPlace(of settings: ArchiveSettings) -> any Bucket {
-  let store = openPlainPlace(of: settings, tidies: true)
-  if let origin = settings.origin { return OverlayStore(store, over: openPlainPlace(of: origin)) }
-  guard let ownership = ArchiveOwnership(settings) else { return store }
-  return FencedStore(store, ownership)
+  guard let ownership = ArchiveOwnership(settings) else {
+    let store = openPlainPlace(of: settings, tidies: true)
+    return settings.origin.map { OverlayStore(store, over: openPlainPlace(of: $0)) } ?? store
+  }
+  let identity = ownership.identity
+  return FencedStore(openPlainPlace(of: settings, tidies: true) { identity.allowsNewFolders }, ownership)
 }
 
 /// - Parameter tidies: whether a listing removes the files that dead writers have left.
-func openPlainPlace(of settings: ArchiveSettings, tidies: Bool = false) -> any Bucket {
+/// - Parameter mayCreate: whether a put may make a missing folder.
+func openPlainPlace(
+  of settings: ArchiveSettings, tidies: Bool = false, mayCreate: @escaping @Sendable () -> Bool = { true }
+) -> any Bucket {
   switch settings.place {
-  case .folder(let path): FolderStore(path, tidies: tidies)
+  case .folder(let path): FolderStore(path, tidies: tidies, mayCreate: mayCreate)
   case .s3(let service): S3Store(S3Client(service), bucket: settings.bucket ?? "", prefix: settings.prefix)
   }
 }

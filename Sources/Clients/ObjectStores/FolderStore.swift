@@ -18,10 +18,15 @@ public final class FolderStore: Bucket {
   private let path: String
   private let subfolder: [String]
   private let tidies: Bool
+  private let mayCreate: @Sendable () -> Bool
 
   /// - Parameter under: a subfolder to keep to. Unlike `path`, it may not be a symbolic link.
   /// - Parameter tidies: whether a listing removes old unfinished files.
-  public init(_ path: String, under: String? = nil, tidies: Bool = true) {
+  /// - Parameter mayCreate: asked when a put finds no folder at `path`.
+  public init(
+    _ path: String, under: String? = nil, tidies: Bool = true, mayCreate: @escaping @Sendable () -> Bool = { true }
+  ) {
+    self.mayCreate = mayCreate
     self.tidies = tidies
     self.path = path
     subfolder = under.map { [$0] } ?? []
@@ -102,7 +107,8 @@ public final class FolderStore: Bucket {
   }
 
   private func folder(_ parts: ArraySlice<String>, create: Bool) throws(ObjectStoreError) -> OpenFolder {
-    if create {
+    if create, access(path, F_OK) != 0 {
+      guard mayCreate() else { throw ObjectStoreError(.unavailable, "\(path) is gone; is its disk mounted?") }
       do { try RealDisk().createDirectory(path) } catch { throw ObjectStoreError(.unavailable, error.description) }
     }
     var folder: OpenFolder = try OpenFolder(path)

@@ -60,6 +60,9 @@ package struct ClusterRestore: Sendable {
     let plan = try await RestorePlan(self, topology)
     try approve(plan.losses)
     await flushPostgres(plan)
+    if plan.isNew, plan.keepsRunning { try await stopRegions(plan.scope) }
+    if plan.isNew, !plan.keepsRunning { try await stopCluster(plan.scope) }
+    // The stop comes first. Otherwise it would put the discarded tables into an archive that is just taken over.
     try await BackgroundThread.run { try plan.owners.take(keepsID: !plan.isNew) }
     let stores = try await begin(plan)
     let up = ClusterUp(folder, topology, progress: progress)
@@ -102,7 +105,6 @@ package struct ClusterRestore: Sendable {
   private func begin(_ plan: RestorePlan) async throws -> [StoreOutcome] {
     var stores: [StoreOutcome] = []
     if plan.isNew {
-      if plan.keepsRunning { try await stopRegions(plan.scope) } else { try await stopCluster(plan.scope) }
       await note(.emptying, of: plan)
       stores = try await renewFolder(plan)
     } else if plan.postgres.isNeeded {

@@ -38,32 +38,25 @@ struct RestorePlan: Sendable {
     let discards = restore.discardsNodes
     let scope = try RestoreScope(folder, topology, named: restore.regions, discardsNodes: discards, restore.readCopies)
     let names = scope.renewed.map(\.name)
-    let serves = discards || scope.renewed.allSatisfy(\.holders.isEmpty) ? false : await Self.isServing(names, restore)
+    let nodes = await Self.nodes(in: scope, restore)
     self.topology = topology
     self.scope = scope
     self.names = names
-    keepsRunning = serves || !scope.isWhole && folder.isLocked()
-    if keepsRunning {
-      try TopologyDrift(topology: topology, folder: folder).requireProtections(try .ofRunning(folder))
-    } else {
-      try folder.checkNames(for: topology)
-    }
-    if !folder.isTrial { try PostgresBackup.require(for: topology, folder) }
+    keepsRunning = nodes == .serving || !scope.isWhole && folder.isLocked()
+    triggers = TriggerGaps(topology, in: folder).only(in: names)
+    try Self.checkFolder(folder, topology, keepsRunning: keepsRunning)
+
     let admission = ArchiveAdmission(folder, topology, restore.waivers)
     let surveys = try await BackgroundThread.run { try admission.admitRestore(of: names) }
-    let unfinished = surveys.compactMap(\.unfinished).first
-    archivedNames = surveys.filter(\.holdsData).map(\.region)
     self.admission = admission
-    triggers = TriggerGaps(topology, in: folder).only(in: names)
+    archivedNames = surveys.filter(\.holdsData).map(\.region)
     owners = OwnerCheck(
-      folder, topology, regions: names, getsNewID: !serves && scope.isWhole, takesOver: restore.waivers.takesOver,
-      progress: restore.progress)
+      folder, topology, regions: names, getsNewID: nodes != .serving && scope.isWhole,
+      takesOver: restore.waivers.takesOver, progress: restore.progress)
     losses = try await BackgroundThread.run { [owners] in try owners.losses() }
 
-    let mayKeepNodes = !discards && !folder.isLocked() && scope.renewed.allSatisfy { !$0.isLost && !$0.hasLostShard }
-    let resumes = unfinished?.step == .filling && (serves || mayKeepNodes)
-    var recovery = try Self.recovery(of: restore, after: unfinished, resumes: resumes)
-    let timeMs = recovery.time?.milliseconds
+    let course = try RestoreCourse(restore, nodes: nodes, surveys: surveys)
+    let timeMs = course.time?.milliseconds
     let archived = try await BackgroundThread.run {
       try FolderRestore(folder, topology, regions: names, timeMs: timeMs)
     }
@@ -72,20 +65,21 @@ struct RestorePlan: Sendable {
     if !keepsRunning {
       try topology.requireKeptProtections(in: folder, archived: archived.protections, without: restore.waivers.names)
     }
-    let omitted = try await Self.checkArchive(restore, topology, scope, recovery, hadNoTables: archived.hadNoTables)
-    if restore.readArchive != nil || archived.hadNoTables { recovery.needsArchive = false }
+
+    let goesBack = course.takesAllStoresBack && names.contains(topology.regions[0].name)
+    postgres = try await BackgroundThread.run {
+      try PostgresRestore(folder, topology, timeMs: timeMs, goesBack: goesBack)
+    }
+    renewsPostgres = postgres.isNeeded || course.unfinished?.hasPostgres == true
+    isNew = try course.emptiesNodes(needsPostgres: postgres.isNeeded)
+
+    var recovery = restore.recovery
+    recovery.time = course.time
     recovery.dataFlag = " --data \(ShellWord.quoted(folder.path))"
+    let omitted = try await Self.checkArchive(restore, topology, scope, recovery, hadNoTables: hadNoTables)
+    if restore.readArchive != nil || hadNoTables { recovery.needsArchive = false }
     self.recovery = recovery
 
-    let renewsFirstRegion = !serves && !resumes && !mayKeepNodes && names.contains(topology.regions[0].name)
-    let postgres = try await BackgroundThread.run {
-      try PostgresRestore(folder, topology, timeMs: timeMs, goesBack: timeMs != nil && renewsFirstRegion)
-    }
-    self.postgres = postgres
-    renewsPostgres = postgres.isNeeded || unfinished?.hasPostgres == true
-    if timeMs != nil, serves, !resumes, !postgres.isNeeded { throw Self.refusalOfTime }
-    // The cluster cannot start without PostgreSQL's data, but its nodes need no restore.
-    isNew = !serves && !resumes && !(postgres.isNeeded && mayKeepNodes)
     if isNew { losses += await BackgroundThread.run { scope.losses(comparing: restore.compareSources) } }
     if discards {
       losses += await Self.unsavedTables(of: folder, in: names, hasReplicas: topology.regions.count > 1) + omitted
@@ -93,32 +87,20 @@ struct RestorePlan: Sendable {
     losses += PostgresRecovery.losses(of: postgres, isAccepted: discards)
   }
 
-  private static let refusalOfTime = CommandError(
-    "the cluster serves its tables, so --time would not change them; nothing was changed.\n"
-      + "  To take all stores back to that time, add --discard-nodes. Their present data stays on disk.\n"
-      + "  To get one table as it was, see: gantry backup restore --help")
+  private static func nodes(in scope: RestoreScope, _ restore: ClusterRestore) async -> RestoreCourse.Nodes {
+    if restore.discardsNodes || scope.renewed.allSatisfy(\.holders.isEmpty) { return .unusable }
+    if await isServing(scope.renewed.map(\.name), restore) { return .serving }
+    let areIntact = scope.renewed.allSatisfy { !$0.isLost && !$0.hasLostShard }
+    return areIntact && !restore.folder.isLocked() ? .stopped : .unusable
+  }
 
-  /// A restore that goes on keeps its time. Otherwise its stores would show different moments.
-  private static func recovery(of restore: ClusterRestore, after unfinished: UnfinishedRestore?, resumes: Bool)
-    throws(CommandError) -> TableRecovery
-  {
-    var recovery = restore.recovery
-    guard let unfinished, !restore.waivers.names.contains(ArchiveAdmission.Waivers.restore) else { return recovery }
-    let earlier = unfinished.timeMs.map { BackupTime(milliseconds: $0) }
-    if resumes {
-      guard recovery.time == nil || recovery.time == earlier else {
-        throw CommandError(
-          "a restore to another time is not finished; nothing was changed.\n"
-            + "  To finish it, leave out --time. To begin anew, add --discard-nodes.")
-      }
-      recovery.time = earlier
-    } else if earlier != nil, recovery.time == nil {
-      throw CommandError(
-        "a restore to an earlier time is not finished, so the archive's newest tables may not fit each other; "
-          + "nothing was changed.\n  To finish it, add:\(unfinished.timeFlag)\n"
-          + "  To take the newest tables all the same, add: --without restore")
+  private static func checkFolder(_ folder: DataFolder, _ topology: Topology, keepsRunning: Bool) throws {
+    if keepsRunning {
+      try TopologyDrift(topology: topology, folder: folder).requireProtections(try .ofRunning(folder))
+    } else {
+      try folder.checkNames(for: topology)
     }
-    return recovery
+    try PostgresBackup.require(for: topology, folder)
   }
 
   private static func checkArchive(

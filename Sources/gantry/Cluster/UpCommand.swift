@@ -102,7 +102,7 @@ struct UpCommand: ParsableCommand {
       if takeOver { throw CommandError("--take-over needs a new start; first run: \(folder.command("down"))") }
       return
     }
-    if !folder.isTrial { try PostgresBackup.require(for: plan, folder) }
+    try PostgresBackup.require(for: plan, folder)
     let admission = ArchiveAdmission(folder, plan, waiver.waivers(lacksArchive: withoutArchive, takesOver: takeOver))
     try interruptible(
       body: { try await BackgroundThread.run { try admission.admitStart { Terminal.note($0) } } },

@@ -36,6 +36,9 @@ struct ArchiveIdentity: Sendable {
 
   var isRemembered: Bool { copyPath.map { !Files.isMissing($0) } ?? false }
 
+  /// A write that has passed its check just before the disk left must not make the archive's folder again.
+  var allowsNewFolders: Bool { !isRemembered || (try? stored()) != nil }
+
   func check() throws(ObjectStoreError) -> Finding {
     guard let copyPath, isRemembered else { return .unremembered }
     guard let remembered = copy else {

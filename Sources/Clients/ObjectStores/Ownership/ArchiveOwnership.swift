@@ -40,8 +40,9 @@ package final class ArchiveOwnership: Sendable {
     guard let claimant = settings.claimant, settings.origin == nil else { return nil }
     self.claimant = claimant
     archive = settings.whole
-    log = OwnerLog(of: settings.whole)
-    identity = ArchiveIdentity(of: settings.whole, copyPath: claimant.identityPath)
+    let identity = ArchiveIdentity(of: settings.whole, copyPath: claimant.identityPath)
+    self.identity = identity
+    log = OwnerLog(of: settings.whole) { identity.allowsNewFolders }
   }
 
   /// Comes before each write. Claims a free archive.

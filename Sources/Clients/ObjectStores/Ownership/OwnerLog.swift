@@ -38,7 +38,9 @@ final class OwnerLog: Sendable {
   private let store: any Bucket
   private let cached = Mutex<Entry?>(nil)
 
-  init(of archive: ArchiveSettings) { store = openPlainPlace(of: archive.part("owner")) }
+  init(of archive: ArchiveSettings, mayCreate: @escaping @Sendable () -> Bool = { true }) {
+    store = openPlainPlace(of: archive.part("owner"), mayCreate: mayCreate)
+  }
 
   func newest() throws(ObjectStoreError) -> Entry? {
     for _ in 1..<Self.attemptsMax {

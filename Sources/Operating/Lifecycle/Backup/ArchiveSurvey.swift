@@ -17,15 +17,14 @@ package struct ArchiveSurvey: Sendable {
 
   /// Blocks. Throws if the archive does not answer.
   package init(_ archive: ArchiveSettings, of region: String) throws {
-    let store = openArchive(archive.claimed(by: nil))
     self.region = region
     self.archive = archive
     doubt = try ArchiveOwnership(archive)?.doubt()
     // What a trial deletes is not lost.
-    let real = archive.origin.map { openArchive($0) } ?? store
+    let real = openArchive(toRead: archive.origin ?? archive)
     stores = try ArchivedStore.present(in: real)
     record = try? RegionRecord.newest(in: real)
-    unfinished = try UnfinishedRestore.find(in: store)
+    unfinished = try UnfinishedRestore.find(in: archive.origin == nil ? real : openArchive(archive))
   }
 
   /// In a trial, the real archive.
