@@ -138,7 +138,8 @@ def test_a_restore_removes_a_paid_bill_only_if_its_item_was_deleted(tmp_path, is
             (bill,) = (item for item in office.items() if item["SK"].startswith("BILLING#"))
             office.table.delete_item(Key={"PK": bill["PK"], "SK": bill["SK"]})
         else:
-            cluster.text("cluster", "restore", "--discard-nodes", "--time", before)
+            # Only the tables go back, so the mirror's backup still follows the earlier table.
+            cluster.text("cluster", "restore", "--discard-nodes", "--no-sink", "--time", before)
         cluster.text("backup", "verify")
         cluster.text("cluster", "down")
         shutil.rmtree(cluster.data)
