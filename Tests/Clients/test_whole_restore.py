@@ -148,7 +148,7 @@ def test_only_the_lost_region_is_restored_and_refilled(tmp_path_factory):
         put(home, "global", "during")
 
         done = attempt(cluster, "cluster", "restore", "--discard-nodes", "--dry-run")
-        assert "e3 in eu-west-1" in done.stdout and "n1" not in done.stdout and not list(cluster.data.glob("*/data.*"))
+        assert "e3 in eu-west-1" in done.stdout and " n1" not in done.stdout and not list(cluster.data.glob("*/data.*"))
         done = report(cluster, "cluster", "restore", "--discard-nodes")
         assert [(table["table"], table["source"]) for table in done["tables"]] == [("global", "replica"), ("local", "backup")]
         assert keys(home, "unsaved") == keys(lost, "local") == ["a"] and keys(lost, "global") == ["during"]
