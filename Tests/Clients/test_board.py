@@ -42,14 +42,14 @@ class Department:
         return f"{self.start + datetime.timedelta(minutes=minute):%Y%m%d%H%M%S%z}"
 
     def send(
-        self, kind: str, patient: str, name: str, *more: str, minute: int = 0, encoding: str = "utf-8", ward: str = ""
+        self, kind: str, patient: str, name: str, *more: str, minute: int = 0, encoding: str = "utf-8", ward: str = "", state: str = ""
     ) -> None:
         declared = {"utf-8": "UNICODE UTF-8", "latin-1": "8859/1"}[encoding]
         head = (
             f"MSH|^~\\&|HIS|NORTH|RIS|NORTH|{self.time(minute)}||{kind}|{uuid.uuid4().hex[:20]}|P|2.5||||||{declared}"
         )
         person = segment("PID", {3: f"{patient}^^^NORTH^MR", 5: name, 7: "19700101"})
-        visit = [] if kind == "ADT^A40" else [segment("PV1", {2: "I", 3: ward, 19: f"V-{patient}"})]
+        visit = [] if kind == "ADT^A40" else [segment("PV1", {2: "I", 3: ward, 15: state, 19: f"V-{patient}"})]
         host, port = self.cluster["regions"][0]["gateway"]["address"].split(":")
         with (
             socket.create_connection((host, int(port)), timeout=90) as link,
@@ -231,6 +231,17 @@ def test_allergies_and_a_death_are_plain_to_see(department: Department, page: Wi
     page.expect(".card .alert", "Deceased", "Allergy: <b>Iohexol</b>", "Allergies sent but not stored")
     page.expect(".ended bdi", "Latex")
     page.expect("li.caution", "Sent but not stored here: allergies.")
+
+
+def test_a_card_shows_side_alerts_and_pregnancy(department: Department, page: Window) -> None:
+    page.press("/pacer")
+    request = segment("OBR", {4: "K1^Knee", 13: "<b>Pacemaker</b>", 31: "^Pain", 46: "L"})
+    department.send("ORM^O01", "PACER", "Takt^Ida", "ORC|NW|O-PACER", request, state="B6")
+    page.expect(".card .alert", "Left", "Pregnant", "Alert: <b>Pacemaker</b>")
+    page.press(DOWN + ENTER)
+    page.expect("blockquote", "Pain", "<b>Pacemaker</b>")
+    wall = ask(department.url, "/changes", {"wall": True})[2]
+    assert "Tak., I." in wall and not any(word in wall for word in ["Pacemaker", "Pregnant", "laterality"])
 
 
 def test_an_unread_examination_never_ages_off(department: Department, page: Window, tmp_path: pathlib.Path) -> None:

@@ -204,7 +204,7 @@ def test_training_messages_and_other_events_need_a_setting(ris, gateway):
     with ris.gateway("--config", ris.file(b"senders: [{processingIds: [P, T], skip: [others, ADT^A41]}]")) as lenient:
         lenient.accept(training, adt("A41", "TRAIN"), message("BAR^P01"))
         assert "skipped" in lenient.send(adt("A17", "TRAIN", number="skip"))["MSA.3"] and not ris.kept("skip")
-        assert [lenient.send(text)["MSA.1"] for text in [adt("A34", "TRAIN"), message("ADT^A08")]] == ["AR", "AE"]
+        assert [lenient.send(text)["MSA.1"] for text in [adt("A35", "TRAIN"), message("ADT^A08")]] == ["AR", "AE"]
     assert chart(ris, "TRAIN") == ["Test"]
 
 

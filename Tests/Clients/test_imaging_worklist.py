@@ -94,6 +94,28 @@ def test_an_entry_is_found_as_consoles_ask_and_shows_allergies(site):
         assert len(site.scanner.find(PatientID=mrn, PatientName=name)[1]) == count, name
 
 
+def test_an_entry_has_what_staff_must_know_and_only_its_station_gets_it(site):
+    mrn, alerts = number(), "Claustrophobia, needs a sedative and an escort from the ward. Pacemaker since 2019."
+    person = pid(mrn, "Example^Ada^Quinn^Jr||19700102|F")
+    visit = segment("PV1", f8="7^Heron^Bo", f15="B6", f19="V1")
+    request = segment("OBR", f4="K1^" + "Knee " * 20, f12="^MRSA", f13=alerts, f31="^Pain", f46="L")
+    site.accept(message("ADT^A04", person, visit, "OBX|1|NM|^Body Weight||70.5|kg", "OBX|2|NM|^Body Height||172|cm"))
+    site.accept(message("OMI^O23", person, f"ORC|NW|P{mrn}", request, segment("IPC", f1=mrn, f5="MR", f9="MR1")))
+    wanted = {"MedicalAlerts": [alerts[:61], alerts[62:]], "PatientState": "MRSA", "PregnancyStatus": 3, "PatientWeight": 70.5}
+    wanted |= {"PatientSize": 1.72, "ReferringPhysicianName": "Bo Heron", "ReasonForTheRequestedProcedure": "Pain"}
+    wanted |= {"PatientName": "Example^Ada^Quinn^^Jr", "RequestedProcedureDescription": "Knee " * 11 + "K... Left"}
+    (entry,) = until(lambda: site.scanner.find(PatientID=mrn, **dict.fromkeys(wanted))[1])
+    assert {keyword: entry.get(keyword) for keyword in wanted} == wanted
+    assert site.scanner.find(PatientID=mrn, PatientName="Example^Ada^Quinn")[1]
+
+    def stations(asked):
+        matches = site.scanner.find({"ScheduledStationAETitle": asked}, PatientID=mrn)[1]
+        return [match.ScheduledProcedureStepSequence[0].ScheduledStationAETitle for match in matches]
+
+    assert [stations(asked) for asked in ["CT1", "MR1", "mr1", "MR*", ""]] == [[], ["MR1"], ["mr1"], ["MR1"], ["MR1"]]
+    assert site.scanner.begin(generate_uid(), entry, Modality="MR") == 0
+
+
 def test_findscu_gets_its_keys_in_its_character_set(site, tmp_path):
     mrn, old, study = number(), number(), generate_uid()
     site.accept(booked(old, old, "203004010800+0000", more=[f"ZDS|{study}^^Application^DICOM"]))

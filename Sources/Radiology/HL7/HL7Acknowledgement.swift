@@ -1,4 +1,4 @@
-/// Writes answers in HL7's original mode, with the delimiters, version and character set of the sender.
+/// Writes the one answer to a message, with the delimiters, version and character set of the sender.
 public struct HL7Acknowledgement: Sendable {
   /// The length of MSA-3 in the standard.
   private static let textLengthMax: Int = 80
@@ -56,8 +56,12 @@ public struct HL7Acknowledgement: Sendable {
     return segment("MSH", addresses + rest)
   }
 
-  private func status(_ code: String, _ note: String) -> [UInt8] {
-    segment("MSA", [text(code), echo(10, or: "\"\""), text(String(note.prefix(Self.textLengthMax)))])
+  /// In enhanced mode, MSH-15 says when the sender waits for an accept acknowledgement: `CA`, `CE` or `CR`.
+  private func status(_ original: String, _ note: String) -> [UInt8] {
+    let conditions: [String] = ["AL", original == "AA" ? "SU" : "ER"]
+    let isEnhanced: Bool = conditions.contains(header[15].text?.uppercased() ?? "")
+    let code: String = isEnhanced ? "C\(original.dropFirst())" : original
+    return segment("MSA", [text(code), echo(10, or: "\"\""), text(String(note.prefix(Self.textLengthMax)))])
   }
 
   private func text(_ text: String) -> [UInt8] { header.syntax.escaped(text) }

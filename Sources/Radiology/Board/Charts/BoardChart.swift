@@ -51,6 +51,9 @@ struct BoardChart {
       members += order.shownKey(bytesMax: BoardLimits.cardTextBytesMax) + order.shown(ShownAttributes.deskOrder)
       members += encounter?.shown(ShownAttributes.deskEncounter) ?? []
       members += report?.shown(ShownAttributes.deskReport) ?? []
+      if Precautions(for: order, in: encounter, of: profile).isPregnant {
+        members += JSONValue.members(["isPregnant": .bool(true)]).fields
+      }
       desk.append(JSONValue.object(members).setting(["images": studies.card(of: order)]))
     }
     guard !desk.isEmpty || isCut else { return nil }
@@ -89,6 +92,8 @@ struct BoardChart {
       "reasons": item.key.kind == .order ? BoardClinical.reasons(of: order) : nil,
       "isCredit": isCredit(Charge(item)) ? .bool(true) : nil,
       "addendumBytes": report.digits(\.addendumBytes).map { .text($0) },
+      "backgroundBytes": report.digits(\.backgroundBytes).map { .text($0) },
+      "radiologistName": item.key.kind == .report ? report.radiologistName.map { .text($0) } : nil,
       "versionCount": report.digits(\.versionCount).map { .text($0) },
       "hasOlderImpression": hasOlderImpression(report) ? .bool(true) : nil,
     ])

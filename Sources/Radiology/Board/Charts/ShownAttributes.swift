@@ -14,7 +14,10 @@ enum ShownAttributes {
   static let wallEncounter: List = [encounter.encounterStatus]
 
   /// What a desk gets besides.
-  static let deskOrder: List = [order.procedureDescription, order.procedureCode, order.accessionNumber]
+  static let deskOrder: List = [
+    order.procedureDescription, order.procedureCode, order.accessionNumber, order.laterality, order.medicalAlerts,
+    order.patientState,
+  ]
   static let deskReport: List = [report.reportNotice]
   static let deskEncounter: List = [encounter.location]
 
@@ -26,7 +29,8 @@ enum ShownAttributes {
     order.orderId, order.procedureDescription, order.procedureCode, order.accessionNumber, encounter.encounterStatus,
     encounter.department, encounter.location, report.reportStatus, report.impressionText, Charge.schema.paymentStatus,
     report.findingsText, report.reportNotice, report.amendedAt, report.reportId, report.reportedCode,
-    report.reportedProcedure, order.clinicalIndication, order.completedDate,
+    report.reportedProcedure, order.clinicalIndication, order.completedDate, order.laterality, order.medicalAlerts,
+    order.patientState,
   ]
   static let reportVersion: List = [
     version.versionOf, version.versionStatus, version.statusAt, version.source, version.findingsText,

@@ -1,4 +1,4 @@
-// A patient's allergies, diagnoses and death, on cards and at the top of the chart.
+// A patient's allergies, diagnoses and death, and an order's precautions, on cards and at the top of the chart.
 
 import { clock, element, fullDate, instantOf, joined } from "./text.js";
 
@@ -17,6 +17,15 @@ export function cardAlerts({ death, allergies = [], moreAllergies, lacksAllergie
     death && element("span", "alert death", "Deceased"),
     names && element("span", "alert allergy", "Allergy: ", element("bdi", "", names)),
     lacksAllergies && element("span", "alert lacking", "Allergies sent but not stored"),
+  ].filter(Boolean);
+}
+
+export function orderAlerts({ laterality, isPregnant, medicalAlerts, patientState }) {
+  const notes = [medicalAlerts, patientState].filter(Boolean);
+  return [
+    laterality && element("bdi", "alert side", laterality),
+    isPregnant && element("span", "alert precaution", "Pregnant"),
+    ...notes.map((note) => element("span", "alert precaution", "Alert: ", element("bdi", "", note))),
   ].filter(Boolean);
 }
 

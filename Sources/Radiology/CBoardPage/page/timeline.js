@@ -54,7 +54,7 @@ function eventsOf(item, orders, versions) {
   const order = orders.get(item.orderId) ?? item;
   const noun = kind === "BILLING" ? (item.isCredit ? "credit" : "charge") : kind;
   const isFurtherCharge = kind === "BILLING" && item.procedureCode !== order.procedureCode;
-  const name = joined(order.procedureDescription ?? order.procedureCode, item.department, isFurtherCharge && item.procedureCode);
+  const name = joined(order.procedureDescription ?? order.procedureCode, order.laterality, item.department, isFurtherCharge && item.procedureCode);
   return stepsOf(item).map(({ status = "", at, source }, place, steps) => {
     const [title, list = ""] = STEPS.get(`${kind} ${status}`) ?? [`${noun} ${status}`.toLowerCase(), item.isCredit ? "CANCELLED" : ""];
     const isLast = place === steps.length - 1;
@@ -62,7 +62,8 @@ function eventsOf(item, orders, versions) {
     const subject = joined(name, isLast && item.location && `last location ${item.location}`);
     const isReport = isLast && kind === "REPORT";
     const indication = [item.clinicalIndication, ...(item.reasons ?? []).map(diagnosisText)].filter(Boolean).join("\n");
-    const parts = isReport ? reportParts(item, order, versions) : [!place && quote("Indication", indication)];
+    const alerts = joined(item.medicalAlerts !== item.clinicalIndication && item.medicalAlerts, item.patientState);
+    const parts = isReport ? reportParts(item, order, versions) : [!place && quote("Indication", indication), !place && quote("Alerts", alerts)];
     const day = status === "COMPLETED" && noonOf(item.completedDate);
     const time = day || instantOf((isReport && item.amendedAt) || at);
     return { title, list, subject, source, parts, at: time, hasNoClock: Boolean(day) };

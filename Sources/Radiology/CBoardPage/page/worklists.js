@@ -1,6 +1,6 @@
 // The columns of cards. A card keeps its element for as long as it is shown, and so keeps the focus.
 
-import { cardAlerts } from "./clinical.js";
+import { cardAlerts, orderAlerts } from "./clinical.js";
 import { LISTS } from "./orders.js";
 import { imagesOf } from "./studies.js";
 import { byId, clock, DAY, duration, element, joined, monthAndYear, nameOf, recordOf, setText, shortDate } from "./text.js";
@@ -35,7 +35,7 @@ function fill(card, order) {
       element("span", "where", recordOf(order.patient) && element("bdi", "record", recordOf(order.patient)),
         order.location && element("bdi", "place", order.location), card.time)),
   );
-  card.append(...cardAlerts(order.patient));
+  card.append(...orderAlerts(order), ...cardAlerts(order.patient));
   if (order.images) card.append(imagesOf(order.patient.id, order.images));
   // The Tab key reaches the same links in the timeline.
   for (const link of card.querySelectorAll("a")) link.tabIndex = -1;

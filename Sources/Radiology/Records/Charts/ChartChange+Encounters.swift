@@ -24,8 +24,9 @@ extension ChartChange {
     guard let id = try await encounterID(number, of: patient) else { return nil }
     let encounter = try await entity(Encounter.self, id, of: patient.patientID)
     let isNew = encounter.encounterId == nil
-    guard isNew || type == "ADT" else { return id }
     let ms = type == "ADT" ? time.ms : 0
+    try copyVisit(visit, to: encounter, asOf: ms)
+    guard isNew || type == "ADT" else { return id }
     if (isNew && event != "A05") || isAdmission { patient.set(\.lastEncounterId, id, asOf: ms) }
     if isNew {
       encounter.encounterId = id

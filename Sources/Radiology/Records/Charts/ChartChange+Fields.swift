@@ -21,10 +21,15 @@ extension ChartChange {
   )
     throws
   {
-    for (field, value) in fields {
-      let lengthMax = RecordLimits.lengthMax(of: Schema()[keyPath: field])
-      entity.set(field, try bounded(value.change, lengthMax, value), asOf: ms)
-    }
+    for (field, value) in fields { try store(value.change, from: value, as: field, in: entity, asOf: ms) }
+  }
+
+  func store<Schema>(
+    _ change: String?, from origin: HL7Value, as field: Entity<Schema>.TextField, in entity: Entity<Schema>,
+    asOf ms: Int
+  ) throws {
+    let lengthMax = RecordLimits.lengthMax(of: Schema()[keyPath: field])
+    entity.set(field, try bounded(change, lengthMax, origin), asOf: ms)
   }
 
   func bounded(_ text: String?, _ lengthMax: Int, _ origin: HL7Value) throws -> String? {

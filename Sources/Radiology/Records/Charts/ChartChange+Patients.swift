@@ -65,7 +65,11 @@ extension ChartChange {
 
   private func copyDemographics(_ group: HL7Message, _ name: HL7Value, to patient: Patient, asOf ms: Int) throws {
     let (person, insurance) = (group["PID"], group["IN1"])
-    if !name.isEmpty { try replaceTogether([\.lastName: name[1, 1], \.firstName: name[2]], in: patient, asOf: ms) }
+    if !name.isEmpty {
+      try replaceTogether(
+        [\.lastName: name[1, 1], \.firstName: name[2], \.middleName: name[3], \.nameSuffix: name[4]], in: patient,
+        asOf: ms)
+    }
     let (insurer, policy) = (insurance[4][1], insurance[36].or(insurance[49][1]))
     // A policy's number does not hold for another insurer.
     if !insurance[4].isEmpty, insurer.text != patient.insuranceProvider ?? insurer.text {

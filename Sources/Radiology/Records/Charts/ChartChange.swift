@@ -7,14 +7,16 @@ final class ChartChange {
   ]
   private static let events: [String: [String]] = [
     "ADT": [
-      "A01", "A02", "A03", "A04", "A05", "A06", "A07", "A08", "A11", "A12", "A13", "A28", "A31", "A40", "A45", "A47",
-      "A60",
+      "A01", "A02", "A03", "A04", "A05", "A06", "A07", "A08", "A11", "A12", "A13", "A18", "A28", "A31", "A34", "A40",
+      "A45", "A47", "A60",
     ],
     "ORM": ["O01"], "OMI": ["O23"],
     "SIU": ["S12", "S13", "S14", "S15", "S16", "S17", "S26"], "ORU": ["R01"],
     "OMG": ["O19"], "DFT": ["P03", "P11"],
     "MDM": ["T01", "T02", "T03", "T04", "T05", "T06", "T07", "T08", "T09", "T10", "T11"],
   ]
+  /// Older versions merge patients with these. They are read as A40.
+  private static let olderMerges = ["A18", "A34"]
 
   let envelope: MessageEnvelope
   let rules: SenderRules
@@ -35,6 +37,8 @@ final class ChartChange {
   var merges: [PatientMerge] = []
   /// The present PID has another given name or date of birth than its patient, as a twin's would.
   var doubtsPatient = false
+  /// The PV1 that follows the present PID.
+  private(set) var presentVisit: HL7Segment?
 
   init(_ envelope: MessageEnvelope, _ rules: SenderRules, _ set: WorkingSet, _ bucket: DocumentBucket?) throws {
     (self.envelope, self.rules, self.set, self.bucket) = (envelope, rules, set, bucket)
@@ -61,7 +65,7 @@ final class ChartChange {
       throw header[12].fault(.unsupportedVersion, "the version is not one of 2.2 to 2.8.2")
     }
     guard header[10].text != nil else { throw header[10].fault(.missingField, "the message has no control id") }
-    return (type, event)
+    return (type, olderMerges.contains(event) ? "A40" : event)
   }
 
   /// Names the items that the message will probably need, so that one request reads them.
@@ -86,6 +90,7 @@ final class ChartChange {
     try readTime()
     try await checkCurrencies()
     for group: HL7Message in try message.groups(of: "PID") {
+      presentVisit = group["PV1"]
       let patient = try await updatePatient(group)
       let rest = try await fileForms(group, of: patient)
       // These events concern the person. Their PV1 is a filler.
@@ -96,7 +101,9 @@ final class ChartChange {
       }
       if event == "A45" { try await VisitMove(patient: patient, change: self).apply(group) }
       try await ClinicalChange(change: self, patient: patient).record(group, besideForms: rest, in: encounter)
-      UnstoredContent.flag(type == "ADT" ? rest ?? group : group, in: patient, by: self)
+      if type == "ADT", event != "A45", encounter == nil { UnstoredContent.flagPregnancy(group, in: patient, by: self) }
+      let measures = BodyMeasure.record(group, in: patient, by: self)
+      UnstoredContent.flag((type == "ADT" ? rest ?? group : group).removing(measures), in: patient, by: self)
       if patient.dateOfBirth == nil { warn("PID-7: the SQL mirror lacks this patient until a date of birth comes") }
     }
     try await StudyWaits.wake(in: set, by: envelope.id)

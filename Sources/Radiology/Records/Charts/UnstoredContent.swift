@@ -36,6 +36,13 @@ enum UnstoredContent {
     }
   }
 
+  /// For a message without a visit. In the profile, a pregnancy would outlast its end.
+  static func flagPregnancy(_ group: HL7Message, in patient: Patient, by change: ChartChange) {
+    guard group["PV1"][15].repetitions.contains(where: { $0[1].text == Precautions.pregnancyCode }) else { return }
+    change.warn("PV1-15: the pregnancy is not stored; send it with a visit or an order")
+    add("pregnancy", to: patient)
+  }
+
   /// A short number in the first field only counts the segments.
   static func hasContent(_ segment: HL7Segment) -> Bool {
     let first = UInt8(segment[1].text ?? "") == nil ? 1 : 2

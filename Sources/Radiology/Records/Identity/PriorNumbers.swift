@@ -4,7 +4,10 @@ internal import HL7
 struct PriorNumbers {
   /// A survivor that lacks a group takes it from the merged patient.
   private static var demographics: [[Patient.TextField]] {
-    [[\.lastName, \.firstName], [\.dateOfBirth], [\.gender], [\.insuranceProvider, \.insuranceId]]
+    [
+      [\.lastName, \.firstName, \.middleName, \.nameSuffix], [\.dateOfBirth], [\.gender],
+      [\.insuranceProvider, \.insuranceId],
+    ]
   }
 
   private let change: ChartChange
@@ -124,6 +127,7 @@ struct PriorNumbers {
     }
     if let subjects = old.notStored { UnstoredContent.add(subjects, to: survivor) }
     ClinicalChange(change: change, patient: survivor).absorb(old)
+    BodyMeasure.absorb(old, into: survivor)
     Person(old).note(in: survivor)
     survivor.lastEncounterId = survivor.lastEncounterId ?? old.lastEncounterId
     survivor.identifiers += old.identifiers

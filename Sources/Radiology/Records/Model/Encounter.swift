@@ -1,7 +1,7 @@
 /// A visit.
 package typealias Encounter = Entity<EncounterSchema>
 
-package struct EncounterSchema: ChartSchema, StatusSchema, PeriodSchema {
+package struct EncounterSchema: ChartSchema, StatusSchema, PeriodSchema, VisitSchema {
   package static let kind = ChartKind.encounter
 
   package let encounterStatus = Attribute<EncounterStatus?>("encounterStatus")
@@ -15,6 +15,15 @@ package struct EncounterSchema: ChartSchema, StatusSchema, PeriodSchema {
   package let endedAt = TextAttribute("endedAt")
 
   package init() {}
+}
+
+/// Items that keep what PV1 says. An order has its own copy, because it may have no visit, or differ from it.
+package protocol VisitSchema: ItemSchema {}
+
+extension VisitSchema {
+  package var referringPhysician: TextAttribute { Attribute("referringPhysician") }
+  /// Codes of HL7 table 0009, with blanks between them. `B6` means pregnant.
+  package var ambulatoryStatus: TextAttribute { Attribute("ambulatoryStatus") }
 }
 
 /// The raw values are stored.

@@ -1,7 +1,7 @@
 /// One examination, from its request to its end.
 package typealias Order = Entity<OrderSchema>
 
-package struct OrderSchema: ChartSchema, StatusSchema, PeriodSchema, ExaminationSchema {
+package struct OrderSchema: ChartSchema, StatusSchema, PeriodSchema, ExaminationSchema, VisitSchema {
   package static let kind = ChartKind.order
 
   package let orderStatus = Attribute<OrderState?>("orderStatus")
@@ -23,6 +23,14 @@ package struct OrderSchema: ChartSchema, StatusSchema, PeriodSchema, Examination
   package let priority = TextAttribute("priority")
   package let orderingPhysician = TextAttribute("orderingPhysician")
   package let clinicalIndication = TextAttribute("clinicalIndication")
+  /// `Left`, `Right` or `Bilateral`, and the sender's other words about the procedure.
+  package let laterality = TextAttribute("laterality")
+  /// What staff must know before the examination, such as a pacemaker.
+  package let medicalAlerts = TextAttribute("medicalAlerts")
+  /// A danger to others, such as an infection.
+  package let patientState = TextAttribute("patientState")
+  /// The AE titles of the scanners that it is for, with backslashes between them.
+  package let stationTitles = TextAttribute("stationTitles")
   package let notes = Attribute<[OrderNote]>("notes")
   /// The amount as the sender wrote it.
   package let charge = TextAttribute("charge")

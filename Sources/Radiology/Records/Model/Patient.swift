@@ -4,6 +4,10 @@ package typealias Patient = Entity<PatientSchema>
 package struct PatientSchema: ChartSchema, PersonSchema, AwaitedSchema {
   package static let kind = ChartKind.patient
 
+  package let middleName = TextAttribute("middleName")
+  package let nameSuffix = TextAttribute("nameSuffix")
+  package let bodyWeightKg = TextAttribute("bodyWeightKg")
+  package let bodyHeightM = TextAttribute("bodyHeightM")
   package let gender = TextAttribute("gender")
   package let insuranceProvider = TextAttribute("insuranceProvider")
   package let insuranceId = TextAttribute("insuranceId")

@@ -10,14 +10,17 @@ extension ChartChange {
   private static let modalities: [String: String] = ["NMR": "MR", "NMS": "NM", "RUS": "US", "VUS": "US", "RX": "DX"]
 
   func copyDetails(_ fields: OrderFields, to order: Order, asOf ms: Int) throws {
+    let code = order.procedureCode
     try copyProcedure(fields, to: order, asOf: ms)
-    try copy(
-      [\.modality: fields.modality, \.clinicalIndication: fields.indication, \.dicomStudyUid: fields.studyUID],
-      to: order, asOf: ms)
+    try copySide(fields, to: order, formerCode: code, asOf: ms)
+    let modality = order.modality
+    try copy([\.modality: fields.modality, \.dicomStudyUid: fields.studyUID], to: order, asOf: ms)
     order.modality = order.modality.map { Self.modalities[$0.uppercased()] ?? $0.uppercased() }
     if fields.isNew, let code = fields.modality.text, !OrderModality.isKnown(code.uppercased()) {
       warn("\(fields.modality.place): the modality is unknown; only a device that asks for this code gets the order")
     }
+    copyStations(fields, to: order, formerModality: modality, asOf: ms)
+    try copyPrecautions(fields, to: order, asOf: ms)
     order.set(\.orderingPhysician, try physician(fields.physician), asOf: ms)
     order.set(\.priority, word(fields.priority, Self.priorities), asOf: ms)
     try copyStart(fields, to: order, asOf: ms)
@@ -28,11 +31,13 @@ extension ChartChange {
 
   /// Other reports only fill in what their order lacks. A correction says what was really examined.
   func correctProcedure(_ fields: OrderFields, of order: Order) throws {
+    let code = order.procedureCode
     if fields.procedureCode.text == nil {
       try copy([\.procedureDescription: fields.procedureName], to: order, asOf: time.ms)
     } else {
       try copyProcedure(fields, to: order, asOf: time.ms)
     }
+    try copySide(fields, to: order, formerCode: code, asOf: time.ms)
     try copyCharge(fields, to: order, asOf: time.ms)
   }
 

@@ -28,7 +28,10 @@ struct OrderFields {
   var physician: HL7Value { control[12].or(request[16]) }
   var modality: HL7Value { group["IPC"][5][1].or(request[24][1]) }
   var studyUID: HL7Value { group["IPC"][3][1].or(group["ZDS"][1][1]) }
-  var indication: HL7Value { request[31][2].or(request[31][1]).or(request[13]) }
+  var reason: HL7Value { request[31][2].or(request[31][1]) }
+  var alerts: HL7Value { request[13] }
+  var danger: HL7Value { request[12] }
+  var stations: [HL7Value] { group.segments.filter { $0.name == "IPC" }.flatMap { $0[9].repetitions } }
   var priority: HL7Value { group["TQ1"][9][1].or(control[7][6]).or(request[27][6]).or(request[5]) }
   var charge: HL7Value { request[23][1, 1] }
   var examined: HL7Value { request[7].or(document[4]) }

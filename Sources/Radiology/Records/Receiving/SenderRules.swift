@@ -24,7 +24,7 @@ package struct SenderRules: Sendable {
   package var decision: IdentityDecision?
 
   /// These merge, move or renumber records. Skipping one leaves a chart wrong, so a site must name it.
-  private static let identityEvents = [18, 30, 34, 35, 36, 39, 41, 42, 43, 44, 46, 48, 49, 50, 51].map {
+  private static let identityEvents = [30, 35, 36, 39, 41, 42, 43, 44, 46, 48, 49, 50, 51].map {
     "ADT^A\($0)"
   }
 
@@ -32,7 +32,7 @@ package struct SenderRules: Sendable {
 
   /// Earlier releases did not support these events. A site that names one keeps skipping it.
   func skipsByName(_ envelope: MessageEnvelope) -> Bool {
-    ["ADT^A45", "ADT^A60"].contains(envelope.event) && skipped.contains(envelope.event)
+    ["ADT^A18", "ADT^A34", "ADT^A45", "ADT^A60"].contains(envelope.event) && skipped.contains(envelope.event)
   }
 
   /// For the times without an offset in a message with this MSH-7. Nil if nothing tells it.

@@ -39,7 +39,8 @@ package struct ScannerWorklist: Sendable {
     var seen: Set<String> = []
     var examined = 0
     let now = HL7Time.now
-    for read in reads(scope) {
+    let indexes = try await OrderIndexes(of: table.name, at: client.client, for: .scanner)
+    for read in reads(scope, in: indexes) {
       var start: AttributeMap?
       repeat {
         let page = try await client.page(read, after: start)
@@ -66,6 +67,12 @@ package struct ScannerWorklist: Sendable {
       let some = keys[start...].prefix(Self.pageItemsMax)
       let set = WorkingSet(table)
       set.expect(some.flatMap { [$0, Patient.key($0.patient ?? "")] })
+      var visits: [RecordKey] = []
+      for key in some {
+        let order = Order(try await set.look(at: key))
+        if let id = order.encounterId { visits.append(Encounter.key(id, of: order.patientID)) }
+      }
+      set.expect(visits)
       for key in some {
         var order = Order(try await set.look(at: key))
         var profile = Patient(try await set.look(at: Patient.key(order.patientID)))
@@ -75,8 +82,9 @@ package struct ScannerWorklist: Sendable {
           profile = Patient(try await set.look(at: Patient.key(survivor)))
           if !order.exists { order = Order(try await set.look(at: RecordKey(patient: survivor, key.sort))) }
         }
+        let visit = try await encounter(of: order, survivor: profile, in: set)
         guard !profile.isBeingErased, let patient = PresentPatient(profile),
-          let step = ScheduledStep(order, of: profile, in: zone, at: now)
+          let step = ScheduledStep(order, of: profile, during: visit, in: zone, at: now)
         else { continue }
         found.append((step, patient))
       }
@@ -84,19 +92,26 @@ package struct ScannerWorklist: Sendable {
     return found
   }
 
-  private func reads(_ scope: Scope) -> [TableRead] {
+  /// A merge moves a visit before its orders.
+  private func encounter(of order: Order, survivor: Patient, in set: WorkingSet) async throws -> Encounter? {
+    guard let id = order.encounterId else { return nil }
+    let visit = Encounter(try await set.look(at: Encounter.key(id, of: order.patientID)))
+    return visit.exists ? visit : Encounter(try await set.look(at: Encounter.key(id, of: survivor.patientID)))
+  }
+
+  private func reads(_ scope: Scope, in indexes: OrderIndexes) -> [TableRead] {
     let open = OrderState.allCases.filter(\.isOpen).map { Order.worklist(ofStatus: $0.rawValue) }
     // A day more at each end covers changes of the clocks, and orders that name only their day.
     let first = scope.firstDay.flatMap { HL7Time($0, in: zone) }.map { $0.ms - Self.dayMs }
     let last = scope.lastDay.flatMap { HL7Time($0, in: zone) }.map { $0.ms + 2 * Self.dayMs }
-    guard let modality = scope.modality, let first, first <= last ?? .max,
+    guard let byModality = indexes.byModality, let modality = scope.modality, let first, first <= last ?? .max,
       min(last ?? .max, HL7Time.now.ms) - first <= Self.pastDaysMax * Self.dayMs
-    else { return open.map { OrderIndex.byStatus.read($0) } }
+    else { return open.map { indexes.byStatus.read($0) } }
     let end = last.map { HL7Time(ms: $0).iso } ?? "9999"
     let times = HL7Time(ms: first).iso...end
     let timesOfWaiting = HL7Time(ms: first - ScheduledStep.carryOverMs).iso...end
     // The index by modality lacks the orders without an appointment.
-    return OrderModality.codes(for: modality).map { OrderIndex.byModality.read(Order.worklist(ofModality: $0), times) }
-      + open.map { OrderIndex.byStatus.read($0, timesOfWaiting) }
+    return OrderModality.codes(for: modality).map { byModality.read(Order.worklist(ofModality: $0), times) }
+      + open.map { indexes.byStatus.read($0, timesOfWaiting) }
   }
 }

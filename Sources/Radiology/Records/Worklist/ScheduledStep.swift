@@ -19,6 +19,14 @@ package struct ScheduledStep: Sendable {
   package let physician: String?
   package let indication: String?
   package let priority: String?
+  package let side: String?
+  package let alerts: String?
+  package let patientState: String?
+  /// The AE titles of its scanners. If there are none, any scanner may take it.
+  package let stations: [String]
+  package let precautions: Precautions
+  package let middleName: String?
+  package let nameSuffix: String?
   package let hasBegun: Bool
   /// `YYYYMMDD`, by the site's calendar.
   package let day: String
@@ -28,7 +36,7 @@ package struct ScheduledStep: Sendable {
   package private(set) var allergies: [String] = []
 
   /// Nil unless the order waits for a scanner.
-  init?(_ order: Order, of patient: Patient? = nil, in zone: HL7Zone, at now: HL7Time) {
+  init?(_ order: Order, of patient: Patient? = nil, during visit: Encounter? = nil, in zone: HL7Zone, at now: HL7Time) {
     guard let state = order.orderStatus, state.isOpen, order.heldAt == nil else { return nil }
     // A walk-in has no appointment, and counts from its last status on. One that has lost its appointment must wait.
     let hasLostAppointment = order.timeMs(of: \.scheduledDatetime) > 0 && state != .inProgress
@@ -45,6 +53,13 @@ package struct ScheduledStep: Sendable {
     physician = order.orderingPhysician
     indication = order.clinicalIndication
     priority = order.priority
+    side = order.laterality
+    alerts = order.medicalAlerts
+    patientState = order.patientState
+    stations = (order.stationTitles ?? "").split(separator: "\\").map(String.init)
+    precautions = Precautions(for: order, in: visit, of: patient)
+    middleName = patient?.middleName
+    nameSuffix = patient?.nameSuffix
     hasBegun = state == .inProgress
     let digits = due.digits(in: zone)
     let ownDay = order.scheduledDate?.filter(\.isNumber) ?? String(digits.prefix(8))
@@ -82,7 +97,7 @@ extension OrderState {
 
 extension HL7Time {
   /// Reads `2026-03-01T08:30:00Z`, also with an offset.
-  fileprivate init?(iso: String) {
+  init?(iso: String) {
     self.init(iso.prefix(10).filter(\.isNumber) + iso.dropFirst(11).filter { $0 != ":" && $0 != "Z" }, in: .utc)
   }
 }

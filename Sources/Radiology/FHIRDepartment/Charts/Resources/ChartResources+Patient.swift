@@ -21,7 +21,9 @@ extension ChartResources {
     let id = ChartItems.id(ofPatient: chart.patient)
     guard let profile = chart.profile else { return resource("Patient", id: id, [:]) }
     let name = Make.object([
-      "family": Make.text(profile.words(\.lastName)), "given": Make.list([Make.text(profile.words(\.firstName))]),
+      "family": Make.text(profile.words(\.lastName)),
+      "given": Make.list([Make.text(profile.words(\.firstName)), Make.text(profile.words(\.middleName))]),
+      "suffix": Make.list([Make.text(profile.words(\.nameSuffix))]),
     ])
     let links = (chart.mergedInto.map { [("replaced-by", $0)] } ?? chart.origins.map { ("replaces", $0) }).map {
       Make.object(["other": Make.reference("Patient", ChartItems.id(ofPatient: $1)), "type": .text($0)])

@@ -7,10 +7,9 @@ struct WorklistQuery {
   private static let binaryVRs: Set = ["UN", "OB", "OW", "OF", "OD", "OL", "OV"]
   private static let datePath = [WorklistTag.steps, WorklistTag.startDate]
   private static let timePath = [WorklistTag.steps, WorklistTag.startTime]
-  /// They describe the query. No order has a station, so every station matches.
-  private static let neutralPaths: Set<[DICOMTag]> = [
-    [WorklistTag.characterSet], [.timezoneOffsetFromUTC], [WorklistTag.steps, WorklistTag.station],
-  ]
+  private static let stationPath = [WorklistTag.steps, WorklistTag.station]
+  /// They describe the query.
+  private static let neutralPaths: Set<[DICOMTag]> = [[WorklistTag.characterSet], [.timezoneOffsetFromUTC]]
 
   private let keys: DICOMSet
   private let station: String
@@ -18,6 +17,8 @@ struct WorklistQuery {
   /// One of them must pass.
   private var names: [AttributeFilter] = []
   private var modalityFilter: AttributeFilter?
+  /// In capitals.
+  private var stationFilter: AttributeFilter?
   private var dates = (from: "", to: "")
   private var times = (from: "", to: "")
   private(set) var scope = ScannerWorklist.Scope()
@@ -38,10 +39,11 @@ struct WorklistQuery {
 
   /// Judges all but the patient.
   func mayFit(_ step: ScheduledStep) -> Bool {
-    guard fitsStart(of: step), let modality = modality(of: step) else { return false }
+    let stations = stations(of: step)
+    guard fitsStart(of: step), !stations.isEmpty, let modality = modality(of: step) else { return false }
     let own = filters.filter { !DICOMTag.ofPatient.contains($0.path[0]) }
     if own.isEmpty { return true }
-    var entry = WorklistEntry.attributes(of: step, modality: modality, station: station)
+    var entry = WorklistEntry.attributes(of: step, modality: modality, stations: stations)
     // A number that is too long for the answer still finds its order.
     if let accession = step.accession { entry.set(.accessionNumber, "SH", [.text(accession)]) }
     return own.allSatisfy { $0.passes(entry) }
@@ -53,7 +55,8 @@ struct WorklistQuery {
     guard filters.allSatisfy({ !DICOMTag.ofPatient.contains($0.path[0]) || $0.passes(person) }),
       names.isEmpty || names.contains(where: { $0.passes(person) }), mayFit(step), let modality = modality(of: step)
     else { return nil }
-    let entry = WorklistEntry.attributes(of: step, modality: modality, station: station)
+    var entry = WorklistEntry.attributes(of: step, modality: modality, stations: stations(of: step))
+    entry.set(.patientName, "PN", [.text(WorklistEntry.wholeName(of: patient, in: step))])
     return Self.select(keys, from: entry.completed(by: person))
   }
 
@@ -62,7 +65,15 @@ struct WorklistQuery {
     step.modalities.first { modalityFilter?.passes($0) ?? true }
   }
 
-  /// Consoles fill the parts that nobody typed with stars, or leave them out. The chart has only the first two.
+  /// Those that were asked for. An order without a station is for the scanner that asks.
+  private func stations(of step: ScheduledStep) -> [String] {
+    if step.stations.isEmpty { return [station] }
+    guard let stationFilter else { return step.stations }
+    let fitting = step.stations.filter { stationFilter.passes($0.uppercased()) }
+    return fitting.map { $0.uppercased() == station.uppercased() ? station : $0 }
+  }
+
+  /// Consoles fill the parts that nobody typed with stars, or leave them out. Only the first two are matched.
   private static func nameFilters(_ value: String) throws -> [AttributeFilter] {
     var parts = value.split(separator: "^", omittingEmptySubsequences: false).prefix(2).map { $0.isEmpty ? "*" : $0 }
     if parts.count == 2, parts[1] == "*" { parts.removeLast() }
@@ -81,6 +92,11 @@ struct WorklistQuery {
       }
       let value = keys.texts(tag).joined(separator: "\\")
       if value.allSatisfy({ $0 == "*" }) || Self.neutralPaths.contains(path) { continue }
+      if path == Self.stationPath {
+        // As a list of codes, since a console may name several stations.
+        stationFilter = try AttributeFilter(path: path, vr: "CS", value: value.uppercased(), isFuzzy: false)
+        continue
+      }
       guard WorklistEntry.matchedPaths.contains(path) else {
         hasUnmatchedKeys = true
         continue

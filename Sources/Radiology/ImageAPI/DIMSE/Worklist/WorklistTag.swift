@@ -3,13 +3,19 @@ internal import ImageKit
 /// The attributes of worklists and performed steps (PS3.4, K.6 and F.7).
 enum WorklistTag {
   static let characterSet: DICOMTag = 0x0008_0005
+  static let referringPhysician: DICOMTag = 0x0008_0090
   static let codeValue: DICOMTag = 0x0008_0100
   static let codingScheme: DICOMTag = 0x0008_0102
   static let codeMeaning: DICOMTag = 0x0008_0104
+  static let height: DICOMTag = 0x0010_1020
+  static let weight: DICOMTag = 0x0010_1030
+  static let medicalAlerts: DICOMTag = 0x0010_2000
   static let allergies: DICOMTag = 0x0010_2110
+  static let pregnancyStatus: DICOMTag = 0x0010_21C0
   static let requestingPhysician: DICOMTag = 0x0032_1032
   static let procedureDescription: DICOMTag = 0x0032_1060
   static let procedureCodes: DICOMTag = 0x0032_1064
+  static let patientState: DICOMTag = 0x0038_0500
   static let station: DICOMTag = 0x0040_0001
   static let startDate: DICOMTag = 0x0040_0002
   static let startTime: DICOMTag = 0x0040_0003
