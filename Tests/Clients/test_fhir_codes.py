@@ -319,6 +319,20 @@ def test_a_short_note_leads_to_its_own_file(site, note, title, expected):
     assert conditions(site.server, site.only(f"DocumentReference?identifier=A{mrn}&_tag=coded")) == expected
 
 
+@pytest.mark.parametrize(
+    ("lines", "expected"),
+    [
+        (["INDICATION||Pulmonary embolism.", "IMP||Normal study."], []),
+        (["HISTORY||Pneumonia.~~There is a nodule.", "TECHNIQUE||CT.", "GDT||Pleural effusion."], ["Pleural effusion"]),
+        (["GDT||<html><p>No <b>pneumothorax</b>.</p><p>Pleural effusion.</p></html>"], ["Pleural effusion"]),
+    ],
+)
+def test_only_the_findings_of_a_message_are_coded(site, lines, expected):
+    mrn = site.ordered()
+    site.accept(report(mrn, "F", *(f"OBX||TX|{line}||||||F" for line in lines)))
+    assert conditions(site.server, site.only(f"DocumentReference?identifier=A{mrn}&_tag=coded")) == expected
+
+
 def test_a_file_beside_an_impression_is_not_the_report(site):
     mrn = site.ordered()
     site.accept(report(mrn, "F", "OBX||TX|IMP||Normal.||||||F", ed(pdf((TEXT, None)), "PDF")))

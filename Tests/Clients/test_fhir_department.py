@@ -152,6 +152,9 @@ def test_orders_are_linked_and_found(site):
     for control, status, at in [("HD", "on-hold", "0810"), ("CA", "revoked", "0820")]:
         site.accept(order(mrn, control, at=at))
         site.only(f"ServiceRequest?_id={request['id']}&status={status}")
+    site.accept(message("ADT^A08", pid(mrn, "Example^Ada^Quinn^Jr"), at="0830"))
+    named = site.only(f"Patient?identifier={mrn}&given=Quinn")
+    assert named["name"] == [{"family": "Example", "given": ["Ada", "Quinn"], "suffix": ["Jr"]}]
 
 
 def test_an_impression_within_the_text_is_the_conclusion(site):
@@ -176,7 +179,7 @@ def test_a_report_has_its_text_and_pdf_through_corrections(site):
     assert second["id"] == first["id"]
     assert b"artefact" in poppler(site.download(attachments(second)[1]).content, "pdftotext", "-", "-")
     assert b"SUPERSEDED" in poppler(site.download(printed).content, "pdftotext", "-", "-")
-    assert site.server.get(key(result))["conclusion"] == "Mass.\n\nAddendum:\nIt is an artefact."
+    assert site.server.get(key(result))["conclusion"] == "Addendum:\nIt is an artefact.\n\nImpression before the addendum:\nMass."
 
     site.accept(report(mrn, "C", *(f"OBX||TX|{code}||||||||W" for code in ["GDT", "IMP", "ADT"]), at="1200"))
     assert attachments(site.only(f"{query}&status=entered-in-error")) == [{"title": "Withdrawn report"}]

@@ -200,6 +200,22 @@ def test_a_pdf_states_only_the_signature_that_was_sent(site, chart):
     assert "Signed" not in text and "Radiologist: 8" in text and "Reported: 2024-07-15 10:00 UTC" in text
 
 
+def test_a_pdf_has_headings_and_begins_with_a_late_addendum(site, chart):
+    chart.report("F", "OBX||TX|INDICATION||Embolism.", "OBX||TX|LEFT LUNG||Clear.", "OBX||TX|IMP||Normal.")
+    chart.report("C", "OBX||TX|ADT||Small pneumothorax.", signer="7^Ray^Xena", at="0959")
+    text = site.text(chart.filed("SUPERSEDED", "CURRENT")[1])
+    assert "Signed by: Xena Ray (7)" in text
+    assert "Addendum\nSmall pneumothorax.\nImpression (see the addendum)\nNormal.\n" in text
+    assert "Background\nINDICATION: Embolism.\nFindings\nLEFT LUNG: Clear.\n" in text
+
+
+def test_a_report_in_html_is_filed_as_it_came(chart):
+    chart.report("F", tx("<html><p>No mass.</p>"), tx("</html>"), answer="AA.*HTML.*")
+    assert chart.files("ATTACHMENT") == {b"<html><p>No mass.</p>\n</html>": "CURRENT"}
+    (report,) = chart.items("REPORT")
+    assert "<" not in report["findingsText"] and report["reportNotice"].startswith("Text not shown")
+
+
 def test_the_current_pdf_follows_the_registration(site, chart):
     chart.report("F", tx("Text."))
     (item,) = chart.filed("CURRENT")

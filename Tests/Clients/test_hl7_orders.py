@@ -127,7 +127,7 @@ def test_corrections_cancellations_and_moves_reach_sql(ris, gateway, sql):
     ("signed", "correction", "expected"),
     [
         (SIGNED, [obx("&GDT", WHOLE)], [WHOLE, None, None]),
-        (SIGNED + ORGANS, [obx("RAD", WHOLE)], [WHOLE, None, None]),
+        (SIGNED + ORGANS, [obx("RAD", WHOLE)], [f"RAD: {WHOLE}", None, None]),
         (SIGNED, [obx("18748-4", "Akute Blutung.")], ["Akute Blutung.", None, None]),
         (
             SIGNED,
@@ -137,7 +137,7 @@ def test_corrections_cancellations_and_moves_reach_sql(ris, gateway, sql):
         (
             ORGANS,
             [obx("ADT", "Phoned."), obx("", "Dr Finch")],
-            ["Mass in the liver.\nLeft cyst.\nDr Finch\nPhoned.", None, "Partly corrected"],
+            ["LIV: Mass in the liver.\nKID: Left cyst.\nDr Finch\nPhoned.", None, "Partly corrected"],
         ),
         (SIGNED, [PDF], [ABSENT, None, "Document not stored"]),
         (SIGNED, [obx("&GDT", "", "D"), obx("&IMP", "", "D")], [None, None, "No text"]),
@@ -149,7 +149,7 @@ def test_corrections_cancellations_and_moves_reach_sql(ris, gateway, sql):
             [obx("GDT", "Clinical impression: fall")],
             ["Clinical impression: fall", "No bleed.", "Partly corrected"],
         ),
-        (ORGANS, [obx("KID", "Right cyst.")], ["Mass in the liver.\nRight cyst.", None, "Partly corrected"]),
+        (ORGANS, [obx("KID", "Right cyst.")], ["LIV: Mass in the liver.\nKID: Right cyst.", None, "Partly corrected"]),
         (
             [obx("GDT", text, part=text) for text in "123"],
             [obx("GDT", "x", part="2")],
@@ -244,7 +244,7 @@ def test_a_missing_document_is_flagged_and_the_text_beside_it_is_stored(chart, s
         (
             obx("KID", "Right cyst."),
             "[Earlier text. A correction has replaced or withdrawn part of it:]\nMass.\nLeft cyst.\n"
-            "[End of the earlier text.]\nRight cyst.",
+            "[End of the earlier text.]\nKID: Right cyst.",
             "No bleed.",
         ),
     ],

@@ -43,8 +43,7 @@ final class ReportPrinter: Sendable {
     if let banner = Self.banners[sheet.status] { head += pdf.lines(banner, size: 14, isAlert: true) }
     var body = pdf.lines("Radiology report", size: 18) + pdf.lines("\n" + facts.joined(separator: "\n"))
     if let notice = sheet.text.notice { body += pdf.lines("\n" + notice, isAlert: true) }
-    // Addenda end the findings. They may overrule the impression, so they must come after it.
-    for case (let title, let text?) in [("Impression", sheet.text.impression), ("Findings", sheet.text.findings)] {
+    for (title, text) in sheet.text.sections {
       body += pdf.lines("\n" + title, size: 13) + pdf.lines(text)
     }
     if pdf.hasStandIns {

@@ -5,11 +5,14 @@ import { clock, element, instantOf, joined, longDate } from "./text.js";
 export const quote = (title, text, kind = "") =>
   text && element("section", `passage ${kind}`, element("h4", "", title), element("blockquote", "", text));
 
-/** The findings end with the addenda. Their length counts a line break before them. */
-function split({ findingsText = "", addendumBytes = 0 }) {
-  const bytes = new TextEncoder().encode(`\n${findingsText}`);
-  const cut = bytes[bytes.length - addendumBytes] === 10 ? bytes.length - addendumBytes : bytes.length;
-  return [bytes.slice(1, cut), bytes.slice(cut + 1)].map((part) => new TextDecoder().decode(part));
+/** The findings begin with the background and end with the addenda. Each length counts a line break. */
+function split({ findingsText = "", backgroundBytes = 0, addendumBytes = 0 }) {
+  const bytes = new TextEncoder().encode(`\n${findingsText}\n`);
+  const last = bytes.length - 1;
+  const end = bytes[last - addendumBytes] === 10 ? last - addendumBytes : last;
+  const start = bytes[backgroundBytes] === 10 && backgroundBytes <= end ? Number(backgroundBytes) : 0;
+  const parts = [bytes.slice(1, start), bytes.slice(start + 1, end), bytes.slice(end + 1, last)];
+  return parts.map((part) => new TextDecoder().decode(part));
 }
 
 function noticesOf(report, order) {
@@ -28,15 +31,17 @@ function past({ versionStatus = "", statusAt, source, findingsText, impressionTe
 
 /** An addendum comes first, since it may overturn the rest. */
 export function reportParts(report, order, versions) {
-  const [findings, addenda] = split(report);
+  const [background, findings, addenda] = split(report);
   const own = versions.filter(({ versionOf }) => versionOf === report.reportId).reverse();
   const { hasOlderImpression, impressionText, versionCount } = report;
   return [
     ...noticesOf(report, order).map((notice) => element("div", "caution", notice)),
     quote("Addendum", addenda, "addendum"),
     !hasOlderImpression && quote(addenda ? "Impression (see the addendum)" : "Impression", impressionText),
+    quote("Background", background),
     quote("Findings", findings),
     hasOlderImpression && quote("Impression before the correction", impressionText, "past"),
+    quote("Radiologist", report.radiologistName),
     versionCount > 1 && element("button", "versions", own.length ? "Hide versions" : `Show ${versionCount} versions`),
     versionCount > 1 && own.length && element("div", "history",
       element("div", "caution", "As they were sent. Only the text above is current."), ...own.map(past)),

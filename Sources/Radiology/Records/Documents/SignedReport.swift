@@ -1,7 +1,9 @@
 /// A report as it read when it was signed or corrected. Each becomes one PDF.
 package struct SignedReport {
   package let isCorrected: Bool
-  package let findings: String?
+  /// With background and addenda.
+  let findings: String?
+  package let parts: ReportParts
   package let impression: String?
   package let notice: String?
   package let radiologist: String?
@@ -13,6 +15,15 @@ package struct SignedReport {
   package var hasSigningTime = false
   /// Of an earlier state, as it was called then. Nil if the present names hold.
   package var procedure: (code: String, name: String?)?
+
+  /// The titles and texts of its PDF. An addendum comes first, since it may overturn the rest.
+  package var sections: [(title: String, text: String)] {
+    let all: [(String, String?)] = [
+      ("Addendum", parts.addenda), (parts.addenda == nil ? "Impression" : "Impression (see the addendum)", impression),
+      ("Background", parts.background), ("Findings", parts.findings),
+    ]
+    return all.compactMap { title, text in text.map { (title, $0) } }
+  }
 
   /// The sender's document is then the report.
   var hasOnlyMarks: Bool {
@@ -33,8 +44,9 @@ extension SignedReport {
   package init?(_ report: Report) {
     guard let status = report.reportStatus, status.isSigned, report.hasText else { return nil }
     self.init(
-      isCorrected: status == .amended, findings: report.findingsText, impression: report.impressionText,
-      notice: report.reportNotice, radiologist: report.radiologistId, finalizedAt: report.finalizedAt,
+      isCorrected: status == .amended, findings: report.findingsText, parts: ReportParts(report),
+      impression: report.impressionText,
+      notice: report.reportNotice, radiologist: report.radiologist, finalizedAt: report.finalizedAt,
       correctedAt: report.amendedAt)
   }
 
@@ -50,9 +62,9 @@ extension SignedReport {
       guard then.isSigned, then.findings ?? then.impression != nil else { continue }
       states.append(
         SignedReport(
-          isCorrected: then.status == .amended, findings: then.findings, impression: then.impression,
+          isCorrected: then.status == .amended, findings: then.findings, parts: then.parts, impression: then.impression,
           notice: then.notices.isEmpty ? nil : then.notices.joined(separator: "\n"),
-          radiologist: stored[place].item.radiologistId,
+          radiologist: stored[place].item.radiologist,
           finalizedAt: report.finalizedAt, correctedAt: then.amendedAt, signer: stored[then.latest].item.signedBy,
           hasSigningTime: hasSigningTime,
           procedure: stored[then.latest].item.reportedCode.map { ($0, stored[then.latest].item.reportedProcedure) }))
@@ -88,8 +100,9 @@ package struct ReportSheet {
     let details = status == .current ? Self.patientDetails.map { patient.item.text($0) ?? "" } : []
     let signer = text.signer ?? text.radiologist ?? ""
     let correction = [order?.procedureCorrectedAt].compactMap(\.self)
+    let headings = text.parts.addenda == nil ? [] : ["Addendum"]
     return RecordKey.digest(
-      details + correction + [
+      details + correction + headings + [
         status.rawValue, text.notice ?? "", signer, patient.patientID, "\(patient.exists) \(order != nil)",
       ])
   }

@@ -9,6 +9,8 @@ package struct ReportSchema: ChartSchema, StatusSchema, ExaminationSchema, Repor
   package let reportNotice = TextAttribute("reportNotice")
   /// How many bytes at the end of the findings are addenda.
   package let addendumBytes = Attribute<Int>("addendumBytes")
+  /// How many bytes at their beginning are background, such as the indication.
+  package let backgroundBytes = Attribute<Int>("backgroundBytes")
   package let finalizedAt = TextAttribute("finalizedAt")
   package let amendedAt = TextAttribute("amendedAt")
   package let replacedDocument = TextAttribute("replacedDocument")
@@ -35,6 +37,8 @@ package struct VersionItemSchema: ChartSchema, StatusSchema, ReportTextSchema, S
   package let versionOf = TextAttribute("versionOf")
   package let versionStatus = Attribute<ReportStatus?>("versionStatus")
   package let replaces = TextAttribute("replaces")
+  package let revises = TextAttribute("revises")
+  package let sharing = TextAttribute("sharing")
   package let messageMs = Attribute<Int>("messageMs")
   /// How to cut the texts apart again.
   package let observations = Attribute<[ObservationEntry]>("observations")
@@ -51,6 +55,7 @@ extension ReportTextSchema {
   package var findingsText: TextAttribute { Attribute("findingsText") }
   package var impressionText: TextAttribute { Attribute("impressionText") }
   package var radiologistId: TextAttribute { Attribute("radiologistId") }
+  package var radiologistName: TextAttribute { Attribute("radiologistName") }
   package var documentNumber: TextAttribute { Attribute("documentNumber") }
   /// A version has the procedure of its time, also if only the order named it.
   package var reportedCode: TextAttribute { Attribute("reportedCode") }

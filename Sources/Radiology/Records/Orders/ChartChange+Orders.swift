@@ -5,14 +5,15 @@ extension ChartChange {
   func updateOrders(_ group: HL7Message, of patient: Patient, in encounter: String?) async throws {
     if type == "DFT" { return try await postCharges(group, of: patient, in: encounter) }
     var seen: Set<RecordKey> = []
-    for fields in try orderFields(in: group) {
+    let orders = try orderFields(in: group)
+    for (fields, shared) in zip(orders, try SharedText.all(in: orders)) {
       try await takeOverWithdrawnOrder(fields, for: patient)
       let order = try await order(fields, of: patient.patientID)
       guard seen.insert(order.key).inserted else {
         throw fields.group.segments[0][3].fault(
           .duplicateKey, "two orders of the message need different filler numbers")
       }
-      try await update(order, fields, in: encounter, beside: group)
+      try await update(order, fields, in: encounter, beside: group, sharing: shared)
     }
   }
 
@@ -29,7 +30,10 @@ extension ChartChange {
   }
 
   /// - Parameter group: all segments about the patient.
-  func update(_ order: Order, _ fields: OrderFields, in encounter: String?, beside group: HL7Message) async throws {
+  func update(
+    _ order: Order, _ fields: OrderFields, in encounter: String?, beside group: HL7Message,
+    sharing shared: SharedText = SharedText()
+  ) async throws {
     var request = try OrderRequest(fields, type: type, event: event)
     // Without a replacement order beside it, RP itself names the new procedure.
     if fields.control[1].text == "RP", group.orders.count == 1, !request.hasReport,
@@ -58,7 +62,7 @@ extension ChartChange {
     let isStale = try advance(order, fields, request)
     order.set(\.heldAt, request.isHeld.map { $0 ? order.heldAt ?? time.iso : "" }, asOf: time.ms)
     try copyDetails(fields, to: order, asOf: isStale || onlyFillsIn ? 0 : time.ms)
-    if request.hasReport { try await updateReport(fields, of: order) }
+    if request.hasReport { try await updateReport(fields, of: order, sharing: shared) }
     try await cancellation.settle(after: request)
     order.putOnWorklists(at: time)
     try await set.updateStudy(of: order, at: time)

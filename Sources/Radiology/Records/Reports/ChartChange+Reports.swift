@@ -2,23 +2,32 @@ internal import HL7
 
 /// An order has one report. Each message adds a version, and the report's item is worked out from all of them.
 extension ChartChange {
-  func updateReport(_ fields: OrderFields, of order: Order) async throws {
+  func updateReport(_ fields: OrderFields, of order: Order, sharing shared: SharedText) async throws {
     let id = Order.reportID(for: order.orderId ?? "")
     let report = try await entity(Report.self, id, of: order.patientID)
     report.reportId = id
     let earlier = try await versions(of: report)
-    let enclosures = try enclosures(in: fields.content)
-    guard let version = try version(fields, enclosures, of: report, order, after: earlier) else {
+    let sharing = shared.use(after: earlier)
+    let source = sharing == .taken ? shared.sources.first : nil
+    let (enclosures, marks) = try reportFiles(in: fields.content + (source?.content ?? []))
+    guard var version = try version(fields, source, marks, of: report, order, after: earlier) else {
       return warn("TXA-12: the document was already replaced")
     }
-    try noteProcedure(fields, of: report, order, isCorrection: version.status == .amended)
+    version.sharing = sharing
     let current = CurrentReport(earlier + [version])
+    let isLatest = current.latest == earlier.count
+    let isCorrected = !isLatest && version.isOriginal && earlier[current.latest].revises != nil
+    // The procedure follows the text that counts, whatever the clocks say.
+    let procedureMs = report.timeMs(of: \.reportedCode)
+    var ms = time.ms
+    if isLatest, version.status == .amended { ms = max(ms, procedureMs) }
+    if isCorrected, procedureMs > 0 { ms = min(ms, procedureMs - 1) }
+    try noteProcedure(fields, of: report, order, isCorrection: version.status == .amended, asOf: ms)
     show(current, in: report)
     report.orderId = order.orderId
     report.encounterId = order.encounterId
     report.dicomStudyUid = order.dicomStudyUid
-    let isLatest = current.latest == earlier.count
-    if isLatest || report.radiologistId == "" { try copy([\.radiologistId: fields.author], to: report, asOf: 0) }
+    if isLatest || report.radiologist == "" { try noteAuthor(fields, source, of: report) }
     report.require(\.radiologistId)
     let stored = try await store(version, of: report)
     let code = fields.procedureCode.text ?? report.reportedCode ?? order.procedureCode
@@ -26,7 +35,7 @@ extension ChartChange {
     let orderedName = code == order.procedureCode ? order.procedureDescription : nil
     stored.reportedCode = code
     stored.reportedProcedure = fields.procedureName.text ?? reportedName ?? orderedName
-    if version.status.isSigned { try noteSignature(fields, in: stored) }
+    if version.status.isSigned { try noteSignature(fields.request[32].isEmpty ? source ?? fields : fields, in: stored) }
     try await attach(enclosures, to: order, report: report)
     try await reviewAttachments(of: report, current)
     if let status = current.status, isLatest || status != report.reportStatus {
@@ -35,11 +44,15 @@ extension ChartChange {
     }
     // The board finds unread examinations by the lack of this.
     order.reportedAt = report.isRead ? report.amendedAt ?? report.finalizedAt : nil
+    if sharing == .withheld {
+      warn("\(fields.request[4].place): another OBR's text may be meant; send it with each OBR")
+    }
+    if isLatest, current.isOrderUnsure { warn("\(fields.result.field.place): only clocks put this after a correction") }
     if !isLatest {
-      let isLate = time.ms <= report.timeMs(of: \.reportStatus)
+      let isLate = isCorrected || time.ms <= report.timeMs(of: \.reportStatus)
       let reason = isLate ? "the message is late; the report's later texts stay" : "the signed report stays"
       warn("\(fields.result.field.place): \(reason)")
-    } else if current.isSigned, current.findings ?? current.impression == nil, !version.isWithdrawal {
+    } else if current.isSigned, !current.hasText, !version.isWithdrawal {
       warn("OBX-5: the report is signed and has no text")
     }
   }
@@ -59,8 +72,21 @@ extension ChartChange {
     if let status = current.status { setStatus(\.reportStatus, of: report, to: status, at: moment) }
   }
 
+  /// The documents among the segments, and the texts that stand for them.
+  private func reportFiles(in segments: [HL7Segment]) throws -> (enclosures: [Enclosure], marks: [Int: String]) {
+    var files = try enclosures(in: segments)
+    var marks = files.marks
+    for markup in MarkupText.all(in: segments) {
+      warn("\(markup.segments[0][5].place): HTML and RTF are not shown as the report's text; send plain text")
+      marks.merge(markup.marks(isFiled: bucket != nil)) { $1 }
+      if bucket != nil { files.append(markup.enclosure) }
+    }
+    return (files, marks)
+  }
+
+  /// - Parameter source: another examination, whose text is this one's too.
   private func version(
-    _ fields: OrderFields, _ enclosures: [Enclosure], of report: Report, _ order: Order,
+    _ fields: OrderFields, _ source: OrderFields?, _ marks: [Int: String], of report: Report, _ order: Order,
     after earlier: [ReportVersion]
   ) throws -> ReportVersion? {
     let document = type == "MDM" ? DocumentEvent(event: event, header: fields.document) : nil
@@ -68,9 +94,12 @@ extension ChartChange {
     guard let status = try document?.status(present: present) ?? ReportStatus(result: fields.result.code) else {
       throw fields.result.field.fault(.unknownValue, "the result status is none of O, S, I, X, R, A, P, F and C")
     }
-    let content = try ReportContent(
-      fields.content, marks: enclosures.marks, procedure: fields.procedureCode.text ?? order.procedureCode,
-      isSigned: status.isSigned)
+    func read(_ group: OrderFields) throws -> ReportContent {
+      let procedure = group.procedureCode.text ?? order.procedureCode
+      return try ReportContent(group.content, marks: marks, procedure: procedure, isSigned: status.isSigned)
+    }
+    var content = try read(fields)
+    if let source { content.take(try read(source)) }
     if content.lacksDocument { warn("OBX-5: only text is stored; the report says that a document is missing") }
     if order.dicomStudyUid == nil, let uid = content.studyUID {
       let lengthMax = RecordLimits.lengthMax(of: Order.schema.dicomStudyUid)
@@ -79,42 +108,44 @@ extension ChartChange {
     var version = ReportVersion(
       ms: time.ms, status: status, at: (try moment(fields.signed) ?? time).iso, observations: content.observations,
       source: envelope.sender)
-    if content.isSelfContained {
-      let isOnlyDocument = !content.observations.contains(where: \.isBody)
-      version.scope = isOnlyDocument && status == .amended ? .report : .unsigned
-    }
+    let reading = content.observations.first(where: \.isReading)
+    if content.isSelfContained { version.scope = reading == nil && status == .amended ? .report : .unsigned }
+    let isAddendum = reading?.opensAddendum ?? !content.observations[.addendum].isEmpty
+    if status == .amended || isAddendum { version.revises = ReportVersion.anyDocument }
     guard let document else { return version }
     return try document.shape(version, of: report, after: earlier)
   }
 
   /// Two examinations may share all their numbers. The report on one must not pass for that on the other.
   private func noteProcedure(
-    _ fields: OrderFields, of report: Report, _ order: Order, isCorrection: Bool
+    _ fields: OrderFields, of report: Report, _ order: Order, isCorrection: Bool, asOf ms: Int
   ) throws {
     let sent = ProcedureName(fields)
-    if isCorrection, time.ms >= report.timeMs(of: \.reportedCode) {
+    if isCorrection, ms >= report.timeMs(of: \.reportedCode) {
       if sent.corrects(ProcedureName(report), of: ProcedureName(order)) {
         try correctProcedure(fields, of: order)
-        if sent.code == nil { report.set(\.reportedProcedure, fields.procedureName.text, asOf: time.ms) }
+        if sent.code == nil { report.set(\.reportedProcedure, fields.procedureName.text, asOf: ms) }
       } else if sent.code == order.procedureCode {
         // The report that it corrects may still be on its way, and name another procedure.
         order.set(\.procedureCode, sent.code, asOf: time.ms)
       }
     }
     guard let code = sent.code else { return }
-    let wasChanged = order.timeMs(of: \.procedureCode) > min(time.ms, report.timeMs(of: \.reportedCode))
+    let wasChanged = order.timeMs(of: \.procedureCode) > min(ms, report.timeMs(of: \.reportedCode))
     if let known = report.reportedCode, known != code, !isCorrection, !wasChanged {
       throw fields.procedure.fault(.duplicateKey, "the order has a report on another procedure; send a correction")
     }
-    report.set(\.reportedCode, code, asOf: time.ms)
-    report.set(\.reportedProcedure, fields.procedureName.text ?? "", asOf: time.ms)
+    report.set(\.reportedCode, code, asOf: ms)
+    report.set(\.reportedProcedure, fields.procedureName.text ?? "", asOf: ms)
   }
 
   private func show(_ current: CurrentReport, in report: Report) {
     report.findingsText = current.findings
     report.impressionText = current.impression
     report.remove(\.addendumBytes)
-    if let addenda = current.addenda { report.addendumBytes = addenda.utf8.count + 1 }
+    report.remove(\.backgroundBytes)
+    if let addenda = current.parts.addenda { report.addendumBytes = addenda.utf8.count + 1 }
+    if let background = current.parts.background { report.backgroundBytes = background.utf8.count + 1 }
     let doubt = "Check the patient. A version came with another given name or date of birth."
     var notices = (doubtsPatient || report.reportNotice?.hasPrefix(doubt) == true ? [doubt] : []) + current.notices
     if current.hasInheritedText, report.reportNotice?.hasSuffix(EarlierReports.notice) == true {
@@ -145,13 +176,24 @@ extension ChartChange {
     return versions + inherited
   }
 
+  /// A name never stays beside another person's number.
+  private func noteAuthor(_ own: OrderFields, _ source: OrderFields?, of report: Report) throws {
+    let fields = own.author.isEmpty ? source ?? own : own
+    let author = Radiologist(authorOf: fields)
+    let formerID = report.radiologistId
+    try copy([\.radiologistId: fields.author], to: report, asOf: 0)
+    if let author, author.id == nil, author.name != report.radiologistName { report.radiologistId = nil }
+    if author != nil || report.radiologistId != formerID { report.radiologistName = author?.name }
+  }
+
   /// Only what the sender states. An author is no signer, and a message's time is not that of a signature.
   private func noteSignature(_ fields: OrderFields, in version: VersionItem) throws {
-    let (authenticator, reader) = (fields.document[22], fields.request[32])
-    let parts = (1...3).map { (type == "MDM" ? authenticator[$0, 1] : reader[1, $0]).text }
-    let name = [parts[2], parts[1]].compactMap { $0 }.joined(separator: " ")
-    let signer = name.isEmpty ? parts[0] : name + (parts[0].map { " (\($0))" } ?? "")
-    version.signedBy = signer.map { String($0.prefix(RecordLimits.titleLengthMax)) }
+    let authenticator = fields.document[22]
+    let signer = Radiologist(type == "MDM" ? authenticator : fields.request[32])
+    let name = signer.name ?? (signer.id == version.radiologistId ? version.radiologistName : nil)
+    version.signedBy = Radiologist.label(name: name, id: signer.id).map {
+      String($0.prefix(RecordLimits.titleLengthMax))
+    }
     version.signedAt = try moment(type == "MDM" ? authenticator[15] : fields.signed)?.iso
   }
 
@@ -162,6 +204,7 @@ extension ChartChange {
     let item = try await entity(VersionItem.self, id, of: report.patientID)
     item.versionOf = report.reportId
     item.radiologistId = report.radiologistId
+    item.radiologistName = report.radiologistName
     version.write(to: item)
     return item
   }

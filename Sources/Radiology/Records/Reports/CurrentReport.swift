@@ -1,4 +1,4 @@
-/// What a report says after all its versions. They count by their times, so the order of arrival does not matter.
+/// What a report says after all its versions. They count as ``VersionOrder`` says.
 struct CurrentReport {
   private static let inheritedMark = "[Earlier text. A correction has replaced or withdrawn part of it:]\n"
   private static let impressionMark = "[Replaced by a corrected impression:] "
@@ -20,16 +20,17 @@ struct CurrentReport {
   private var outdated: [Observation] = []
   /// The last version that counts took something back, and brought nothing.
   private var endsWithWithdrawal = false
+  /// Only clocks say which of two texts is the later one.
+  private(set) var isOrderUnsure = false
+  private var hasSharedText = false
+  /// The last version that counts came beside another examination's text, and did not take it.
+  private var mayLackSharedText = false
 
   /// - Parameter versions: in the order of their arrival, which decides between signed versions of one time.
   init(_ versions: [ReportVersion]) {
-    let original = versions.firstIndex { $0.status == .final || ($0.status.isSigned && $0.source == nil) }
-    func rank(_ place: Int) -> (Int, Int, Int) {
-      let stage = [.draft, .preliminary].firstIndex(of: versions[place].status) ?? (place == original ? 2 : 3)
-      return (versions[place].ms, stage, place)
-    }
+    let order = VersionOrder(versions)
     var applied: [ReportVersion] = []
-    for place in versions.indices.sorted(by: { rank($0) < rank($1) }) {
+    for place in order.places {
       // After a withdrawal there is no signed text that an unsigned one could hide.
       let beginsAnew = observations.isEmpty && versions[place].observations.text != nil
       if isSigned, !versions[place].status.isSigned, !beginsAnew {
@@ -42,25 +43,51 @@ struct CurrentReport {
         (latest, ignoresCopy) = (place, false)
       }
     }
+    let standing = applied.reversed().prefix { !$0.isWithdrawal }
+    guard let last = standing.first else { return }
+    let correction = standing.first { $0.status == .amended && $0.observations.contains(where: \.isReading) }
+    let overrulesCorrection =
+      last.isOriginal && last.observations.contains(where: \.isReading) && correction != nil
+      && correction?.observations != last.observations
+    isOrderUnsure = overrulesCorrection || order.restsOnClocks
+    hasSharedText = standing.contains { $0.sharing == .taken }
+    mayLackSharedText = last.sharing == .withheld
   }
 
   var isSigned: Bool { status?.isSigned == true }
   var hasInheritedText: Bool { !observations[.inherited].isEmpty }
   var impression: String? { observations[.impression].text }
-  var addenda: String? { observations[.addendum].text }
 
-  /// Ends with the addenda. An absent document is named here if it is all that the report has.
+  /// Whether it says more than why and how the patient was examined.
+  var hasText: Bool { observations.contains { $0.role != .background } }
+
+  /// An absent document is named in the findings if it is all that the report has.
+  var parts: ReportParts {
+    let documents = observations.contains(where: \.isReading) ? [] : observations[.document]
+    return ReportParts(
+      background: observations[.background].text,
+      findings: (observations.filter(\.isFinding) + documents + observations[.comment]).text,
+      addenda: observations[.addendum].text)
+  }
+
+  /// All parts, as the report's item has them.
   var findings: String? {
-    let documents = observations.contains(where: \.isBody) ? [] : observations[.document]
-    return (observations.filter(\.isFinding) + documents + observations[.comment] + observations[.addendum]).text
+    let parts = self.parts
+    let texts = [parts.background, parts.findings, parts.addenda].compactMap { $0 }
+    return texts.isEmpty ? nil : texts.joined(separator: "\n")
   }
 
   /// What a reader must know beside the text. None quotes the report.
   var notices: [String] {
     let lacksDocument = observations.contains { $0.text.contains(Observation.absentDocument.text) }
+    let hasMarkup = observations.contains { $0.text.contains(MarkupText.remark) }
     return [
+      hasMarkup ? "Text not shown. It came in HTML or RTF. Read its document, or the sending system's report." : nil,
       lacksDocument ? "Document not stored. Read it in the sending system." : nil,
-      observations.isEmpty ? "No text. The sender gave none, or withdrew it." : correctionNotice,
+      hasText ? correctionNotice : "No text. The sender gave none, or withdrew it.",
+      hasSharedText ? "Shared text. One report covers this and another examination." : nil,
+      mayLackSharedText ? "See the other reports. A text for another examination may cover this one too." : nil,
+      isOrderUnsure ? "Compare the versions. Only their clocks say that this one is the latest." : nil,
       isShortened ? "Shortened. A correction had fewer lines than the text it replaced. Compare the versions." : nil,
       ignoresCopy ? "Earlier version sent again. The corrected text stays." : nil,
       waiting.isEmpty ? nil : "Newer version unsigned. The signed text stays until that version is signed.",
@@ -81,7 +108,9 @@ struct CurrentReport {
     // A report that was withdrawn as a whole begins anew.
     let applied = all[(all.lastIndex(where: \.isWithdrawal).map { $0 + 1 } ?? 0)...]
     guard version.status == .final, let last = applied.lastIndex(where: { $0.status == .amended }) else { return false }
-    let isCopy = applied[..<last].contains { $0.status == .final && $0.observations == version.observations }
+    let isCopy = applied[..<last].contains {
+      $0.status == .final && version.observations.elementsEqual($0.observations) { new, old in new.repeats(old) }
+    }
     // Earlier releases kept no versions. There, only the time of the signature tells.
     let isOlder = applied[last].source == nil && version.at < applied[last].at
     guard isCopy || (isOlder && version.observations[.addendum].isEmpty) else { return false }
@@ -112,9 +141,9 @@ struct CurrentReport {
     var given = version.observations
     let body = observations.filter(\.isBody)
     // Some senders mark an addendum only by its first word.
-    let opening = given.filter(\.isBody).text?.drop { !$0.isLetter }.prefix(while: \.isLetter)
-    if isSigned, version.scope == .unsigned, given[.impression].isEmpty, opening?.uppercased() == "ADDENDUM" {
-      given = given.map { $0.isBody && !$0.text.isEmpty ? Observation(role: .addendum, text: $0.text) : $0 }
+    let isAddendum = given.first { $0.isReading && !$0.text.isEmpty }?.opensAddendum == true
+    if isSigned, version.scope == .unsigned, given[.impression].isEmpty, isAddendum {
+      given = given.map { $0.isReading && !$0.text.isEmpty ? Observation(role: .addendum, text: $0.text) : $0 }
     }
     if !isSigned, version.scope != .observations {
       observations = []
@@ -135,7 +164,7 @@ struct CurrentReport {
   /// Whether this is the whole report, under a code that the report did not have.
   private func isRewrite(_ given: [Observation]) -> Bool {
     // Beside these, a text without a name may be no more than a signature.
-    let isAside = given.contains { [.addendum, .named, .findings].contains($0.role) }
+    let isAside = given.contains { [.addendum, .named, .background, .findings].contains($0.role) }
     return given.contains { new in
       !new.text.isEmpty && ((new.role == .report && !isAside) || new.impressionStart != nil)
         && !observations.contains { new.hasCode(of: $0) || ($0.role == .inherited && new.impressionStart == nil) }
@@ -147,7 +176,7 @@ struct CurrentReport {
     let hasInnerImpression = given.contains { $0.impressionStart != nil }
     let splitsReport = given[.findings].text != nil && observations[.findings].isEmpty
     // A sender that repeats an unchanged line of a text sends all its lines.
-    let repeated = given.filter { $0.role != .named && observations.contains($0) }
+    let repeated = given.filter { !$0.isNamed && observations.contains($0) }
     var (result, unplaced, keepsText) = ([Observation](), given, false)
     for old in observations {
       let isResent = repeated.contains { $0.hasCode(of: old) }
@@ -157,7 +186,7 @@ struct CurrentReport {
         unplaced.removeAll(where: succeeds)
       } else if !(old.role == .impression && hasInnerImpression), !(old.role == .report && splitsReport) {
         result.append(marked(old, after: given))
-        keepsText = keepsText || old.isBody
+        keepsText = keepsText || old.isReading
       }
     }
     let before = observations.filter(\.isBody)

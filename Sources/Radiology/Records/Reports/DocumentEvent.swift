@@ -10,6 +10,7 @@ struct DocumentEvent {
   var parent: String? { header[13][1].or(header[13][3]).text }
   var isReplacement: Bool { event == "T09" || event == "T10" }
   private var isNewAddendum: Bool { event == "T05" || event == "T06" }
+  private var isEdit: Bool { event == "T07" || event == "T08" }
   var isWithdrawal: Bool { event == "T11" || ["CA", "OB"].contains(header[19].text) }
 
   /// A withdrawal counts whether or not it is signed.
@@ -34,23 +35,40 @@ struct DocumentEvent {
       let own = number == report.documentNumber || (isNewAddendum && number == parent) ? nil : number
       let text = isWithdrawal ? nil : version.observations.text
       version.scope = .observations
+      version.revises = ReportVersion.anyDocument
       if event == "T03", !isWithdrawal { return version }
       version.observations = isKnownAddendum ? [Observation(role: .addendum, part: subject ?? "")] : []
       if let text { version.observations.append(Observation(role: .addendum, part: own ?? "", text: text)) }
       return version
     }
-    if let present = report.documentNumber, present != number ?? present, !isReplacement {
-      if isWithdrawal, earlier.contains(where: { $0.document == number }) { return nil }
-      guard sent.ms < report.timeMs(of: \.documentNumber), report.replacedDocument == number else {
-        throw header[12].fault(.duplicateKey, "the order has another document; send an addendum or a replacement")
-      }
+    if !isWithdrawal, isReplacement || (isEdit && sent.status.isSigned) {
+      version.revises = (isReplacement && parent != number ? parent : nil) ?? ReportVersion.anyDocument
     }
-    report.set(\.documentNumber, isWithdrawal ? "" : number, asOf: sent.ms)
-    if isReplacement { report.set(\.replacedDocument, parent, asOf: sent.ms) }
+    guard try noteNumber(of: version, in: report, after: earlier) else { return nil }
     if isWithdrawal { version.observations = [Observation(role: .addendum)] }
-    if isWithdrawal || isReplacement || ["T07", "T08"].contains(event) || sent.observations.contains(where: \.isBody) {
+    if isWithdrawal || isReplacement || isEdit || sent.observations.contains(where: \.isBody) {
       version.scope = .report
     }
     return version
+  }
+
+  /// Keeps the number of the report's present document. Returns false if the message withdraws a replaced one.
+  private func noteNumber(of version: ReportVersion, in report: Report, after earlier: [ReportVersion]) throws -> Bool {
+    let numberMs = report.timeMs(of: \.documentNumber)
+    let replacesPresent = isReplacement && parent != nil && parent == report.documentNumber
+    if let present = report.documentNumber, present != number ?? present, !replacesPresent {
+      let isKnown = earlier.contains { $0.document == number }
+      if isWithdrawal, isKnown { return false }
+      // A replacement may overtake its parent, and come from a clock that is behind.
+      let isOvertaken = version.ms < numberMs || (!isKnown && !isWithdrawal && !isEdit)
+      if report.replacedDocument == number, isOvertaken { return true }
+      guard isReplacement else {
+        throw header[12].fault(.duplicateKey, "the order has another document; send an addendum or a replacement")
+      }
+    }
+    let ms = replacesPresent ? max(version.ms, numberMs) : version.ms
+    report.set(\.documentNumber, isWithdrawal ? "" : number, asOf: ms)
+    if isReplacement { report.set(\.replacedDocument, parent, asOf: ms) }
+    return true
   }
 }

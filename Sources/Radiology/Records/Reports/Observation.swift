@@ -7,6 +7,8 @@ struct Observation: Equatable {
     case findings
     /// A finding or measurement with a name of its own.
     case named
+    /// A named text that is no finding, such as the indication.
+    case background
     case impression
     case addendum
     case comment
@@ -28,7 +30,23 @@ struct Observation: Equatable {
     role: .document, text: "[A document is not stored here. Read it in the sending system.]")
 
   var isFinding: Bool { [.report, .findings, .named, .inherited].contains(role) }
-  var isBody: Bool { isFinding || role == .impression }
+  var isNamed: Bool { role == .named || role == .background }
+  /// Whether it tells what the radiologist saw or concluded.
+  var isReading: Bool { isFinding || role == .impression }
+  var isBody: Bool { isReading || role == .background }
+  var isReportText: Bool { role != .background && role != .comment }
+
+  /// Whether its first word, after a line with its name, is "Addendum".
+  var opensAddendum: Bool {
+    let firstLine = text.prefix { !$0.isNewline }
+    let rest = role == .named && firstLine.last == ":" ? text[firstLine.endIndex...] : ""
+    return [text[...], rest].contains { $0.drop { !$0.isLetter }.prefix(while: \.isLetter).uppercased() == "ADDENDUM" }
+  }
+
+  /// The stored text of a named observation may lack its heading.
+  func repeats(_ old: Observation) -> Bool {
+    self == old || (isNamed && replaces(old) && [": ", ":\n"].contains { text.hasSuffix($0 + old.text) })
+  }
 
   /// Where findings go on with an impression of their own.
   var impressionStart: String.Index? {
@@ -36,16 +54,17 @@ struct Observation: Equatable {
   }
 
   func hasCode(of other: Observation) -> Bool {
-    role == other.role && (code == other.code || (role != .named && (code.isEmpty || other.code.isEmpty)))
+    if isNamed { return other.isNamed && code == other.code }
+    return role == other.role && (code == other.code || code.isEmpty || other.code.isEmpty)
   }
 
   func replaces(_ old: Observation) -> Bool {
-    if role == .inherited { return old.isFinding }
+    if role == .inherited { return old.isFinding || old.role == .background }
     if old.role == .inherited {
       return [.report, .findings].contains(role) && (part.isEmpty || (part == "1" && !old.text.contains("\n")))
     }
     let isSamePart = part == old.part || Set([part, old.part]) == ["", "1"]
-    return hasCode(of: old) && (isSamePart || (part.isEmpty && role != .named))
+    return hasCode(of: old) && (isSamePart || (part.isEmpty && !isNamed))
   }
 }
 

@@ -14,7 +14,7 @@ struct ObservationSegment {
   var mark: String?
 
   private var type: String { segment[2].text ?? "TX" }
-  private var isText: Bool { ["TX", "FT", "ST"].contains(type) }
+  var isText: Bool { ["TX", "FT", "ST"].contains(type) }
   private var names: [String] {
     [segment[3][1, 2], segment[3][1, 1], segment[3][2]].compactMap { $0.text?.uppercased() }
   }
@@ -46,12 +46,16 @@ struct ObservationSegment {
       return Observation(role: role, code: isGeneral ? "" : code, part: part)
     }
     if isText, names.isEmpty || segment[3][1].text == procedure ?? "" { return Observation(role: .report, part: part) }
-    return Observation(role: .named, code: segment[3][1].or(segment[3][2]).text ?? "", part: part)
+    let isBackground = BackgroundHeading.matches(heading ?? "") || BackgroundHeading.loincNames[code] != nil
+    return Observation(
+      role: isBackground ? .background : .named, code: segment[3][1].or(segment[3][2]).text ?? "", part: part)
   }
 
-  /// A bare code adds nothing to whole sentences.
-  func label(for text: String) -> String? {
-    segment[3][2].or(segment[3][5]).text ?? (isText && text.hasSuffix(".") ? nil : segment[3][1].text)
+  /// The name in OBX-3, or else its code. Many senders have only a word such as `INDICATION` there.
+  var heading: String? {
+    let suffix = segment[3][1, 2].text ?? ""
+    let code = BackgroundHeading.matches(suffix) ? suffix : segment[3][1].text
+    return segment[3][2].or(segment[3][5]).text ?? BackgroundHeading.loincNames[code ?? ""] ?? code
   }
 
   /// With its unit. Each repetition is a line.

@@ -45,15 +45,29 @@ struct ReportContent {
     }
   }
 
+  /// Adds the text of another examination. This one keeps its own procedure and its own study.
+  mutating func take(_ other: ReportContent) {
+    let own = observations
+    observations += other.observations.filter { new in
+      !own.contains { $0 == new || ($0.isNamed && $0.hasCode(of: new)) }
+    }
+    lacksDocument = other.lacksDocument
+    isSelfContained = other.isSelfContained
+  }
+
   private mutating func add(_ run: Run, isSigned: Bool) throws {
     var observation = run.identity
     observation.text = try Self.text(of: run, isSigned: isSigned)
     let hasText = !observation.text.isEmpty
+    // Some senders put the whole report under the name of its first section.
+    if observation.role == .background, ReportHeading.all(in: observation.text).contains(where: \.beginsReading) {
+      observation.role = .named
+    }
     if observation.role == .addendum {
       // Addenda share their OBX-3, so a withdrawal finds one by its text.
       let sent = try run.segments.map { try $0.value() }.filter { !$0.isEmpty }
       observation.code = sent.isEmpty ? "" : String(RecordKey.digest(sent).prefix(4))
-    } else if hasText, !run.segments.allSatisfy(\.isNumber) {
+    } else if hasText, observation.role != .background, !run.segments.allSatisfy(\.isNumber) {
       isSelfContained = true
     }
     if hasText, run.segments.contains(where: { $0.isDocument && $0.mark == nil }) { lacksDocument = true }
@@ -76,7 +90,9 @@ struct ReportContent {
       return isSilent || value.isEmpty ? value : "\(value) (\(remarks[place].joined(separator: ", ")))"
     }.joined(separator: "\n")
     if text.allSatisfy(\.isWhitespace) { text = ["I": "pending", "X": "no result"][first.status] ?? "" }
-    guard run.identity.role == .named, !text.isEmpty, let label = first.label(for: text) else { return text }
-    return "\(label): \(text)"
+    guard run.identity.isNamed, !text.isEmpty, let heading = first.heading else { return text }
+    // Readers know a heading within the text, or the mark of a document, only at the beginning of a line.
+    let needsOwnLine = first.mark != nil || ReportHeading.opens(text)
+    return "\(heading):\(needsOwnLine ? "\n" : " ")\(text)"
   }
 }

@@ -20,6 +20,12 @@ struct ReportHeading {
   let isImpression: Bool
 
   var isAddendum: Bool { Self.addenda.contains(word.uppercased()) }
+  var beginsReading: Bool { isImpression || word.uppercased() == "FINDINGS" }
+
+  /// Whether the first word of the text is a heading.
+  static func opens(_ text: String) -> Bool {
+    all(in: text).first.map { $0.word.startIndex == text.firstIndex(where: \.isLetter) } ?? false
+  }
 
   static func all(in text: String) -> [ReportHeading] {
     text.split { !$0.isLetter }.compactMap { word in

@@ -21,6 +21,14 @@ struct ReportVersion {
   var document: String?
   /// Nil if it was made from a report's item.
   var source: String?
+  /// Nil unless it corrects a text or adds to one. Then the number of the document that it replaces, or ``anyDocument``.
+  var revises: String?
+  var sharing: SharedText.Use?
+
+  static let anyDocument = "*"
+
+  /// Whether it is a signed text that corrections build on.
+  var isOriginal: Bool { revises == nil && !isWithdrawal && (status == .final || (status.isSigned && source == nil)) }
 
   /// Whether it takes back the whole report, with its addenda.
   var isWithdrawal: Bool { scope == .report && observations == [Observation(role: .addendum)] }
@@ -36,7 +44,8 @@ extension ReportVersion {
     guard let status = item.versionStatus, let scope = item.replaces.flatMap(Scope.init) else { return nil }
     self.init(
       ms: item.messageMs, status: status, at: item.statusAt ?? "", scope: scope,
-      document: item.documentNumber, source: item.source)
+      document: item.documentNumber, source: item.source, revises: item.revises,
+      sharing: item.sharing.flatMap(SharedText.Use.init))
     var rests = [item.findingsText, item.impressionText].map { ArraySlice(($0 ?? "").utf8) }
     for entry in item.observations {
       guard let role = entry.role.flatMap(Observation.Role.init), let length = Int(entry.bytes ?? ""),
@@ -55,6 +64,8 @@ extension ReportVersion {
     item.replaces = scope.rawValue
     item.documentNumber = document
     item.source = source
+    item.revises = revises
+    item.sharing = sharing?.rawValue
     item.messageMs = ms
     item.findingsText = observations.filter { $0.role != .impression }.text
     item.impressionText = observations[.impression].text

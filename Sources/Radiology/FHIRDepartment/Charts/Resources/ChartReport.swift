@@ -6,6 +6,7 @@ struct ChartReport {
   private static let statuses = [
     "DRAFT": "partial", "PRELIMINARY": "preliminary", "FINAL": "final", "AMENDED": "amended", "CANCELLED": "cancelled",
   ]
+  private static let addendumNotice = "This report ends with an addendum. Read that first."
   private static let coverNoteBytesMax = 200
   private static let coverWords: Set<Substring> = ["attached", "attachment", "enclosed", "pdf", "scanned", "document"]
   /// In the title of a file that is not this report.
@@ -23,11 +24,14 @@ struct ChartReport {
   let isWithdrawn: Bool
 
   init(_ item: Report, documents: [ChartDocument], versions: [VersionItem]) {
-    let (findings, addenda) = Self.findings(of: item)
+    let parts = ReportParts(item)
+    let (findings, addenda) = (parts.findings?.asWords, parts.addenda?.asWords)
+    // The coder may take a new line for the end of a section.
+    let background = parts.background?.split(whereSeparator: \.isNewline).joined(separator: " ").asWords
     let impression = item.words(\.impressionText)
-    let lines = [findings, impression, addenda].flatMap { $0?.split(separator: "\n") ?? [] }
+    let lines = [background, findings, impression, addenda].flatMap { $0?.split(separator: "\n") ?? [] }
     let valid = documents.filter { $0.documentStatus?.isValid == true }
-    var sent = valid.filter { item.findingsText?.contains(Self.mark(of: $0)) == true }
+    var sent = valid.filter { file in lines.contains { $0.contains(Self.mark(of: file)) } }
     var marks: String?
     if sent.isEmpty {
       sent = valid.filter { Self.hasFindings($0, beside: findings, impression) }
@@ -35,15 +39,17 @@ struct ChartReport {
     }
     self.item = item
     isWithdrawn = lines.isEmpty && versions.contains { $0.findingsText ?? $0.impressionText != nil }
-    // An addendum may overrule the impression.
     let summary = impression ?? findings.flatMap(Report.impression(within:))?.asWords
-    conclusion = [summary, addenda.map { "Addendum:\n\($0)" }].compactMap(\.self).joined(separator: "\n\n").asWords
+    conclusion = Self.conclusion(summary, addenda: addenda)
     guard !lines.allSatisfy(DocumentFile.isMark) else {
       (text, files) = (nil, sent)
       return
     }
-    let sections = [
-      ("Notice", Self.notice(of: item, versions: versions)), ("Findings", findings), ("Impression", impression),
+    // The coder reads the sections in the order of their writing, so the addenda stay last.
+    let notices = [Self.notice(of: item, versions: versions), addenda.map { _ in Self.addendumNotice }]
+    let sections: [(String, String?)] = [
+      ("Notice", notices.compactMap(\.self).joined(separator: "\n").asWords), ("Background", background),
+      ("Findings", findings), ("Impression", impression),
       ("Report", marks),
       ("Addendum", addenda),
     ]
@@ -76,22 +82,19 @@ struct ChartReport {
 
   /// Also says which section a partial correction has left as it was.
   private static func notice(of item: Report, versions: [VersionItem]) -> String? {
-    func lastMs(_ isMeant: (String?) -> Bool) -> Int? {
-      versions.filter { $0.observations.contains { isMeant($0.role) } }.map(\.messageMs).max()
+    func lastPlace(_ isMeant: (String?) -> Bool) -> Int? {
+      versions.inCountingOrder.lastIndex { $0.observations.contains { isMeant($0.role) } }
     }
     guard let notice = item.words(\.reportNotice) else { return nil }
-    guard notice.contains("Partly corrected"), let impression = lastMs({ $0 == "impression" }),
-      let findings = lastMs({ $0 != "impression" && $0 != "addendum" }), findings != impression
+    guard notice.contains("Partly corrected"), let impression = lastPlace({ $0 == "impression" }),
+      let findings = lastPlace({ !["impression", "addendum", "background"].contains($0) }), findings != impression
     else { return notice }
     return "\(notice) \(findings < impression ? Revisions.olderFindings : Revisions.olderImpression)"
   }
 
-  /// The stored findings end with the addenda.
-  private static func findings(of item: Report) -> (own: String?, addenda: String?) {
-    let all = Array("\n\(item.findingsText ?? "")".utf8)
-    let count = max(0, item.addendumBytes)
-    guard count <= all.count, all.suffix(count).first == all.first else { return (item.words(\.findingsText), nil) }
-    let parts = [all.dropLast(count), all.suffix(count)].map { String(decoding: $0, as: UTF8.self).asWords }
-    return (parts[0], parts[1])
+  /// An addendum comes first, since it may overrule the impression.
+  private static func conclusion(_ summary: String?, addenda: String?) -> String? {
+    guard let addenda else { return summary }
+    return "Addendum:\n\(addenda)" + (summary.map { "\n\nImpression before the addendum:\n\($0)" } ?? "")
   }
 }

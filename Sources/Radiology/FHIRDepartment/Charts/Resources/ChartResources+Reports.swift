@@ -40,7 +40,7 @@ extension ChartResources {
         "category": Make.list([Make.concept("RAD", of: Make.terminology + "v2-0074")]),
         "code": Make.concept(code, text: procedure(of: item)) ?? Self.reportType,
         "encounter": visit(of: item), "effectiveDateTime": Make.text(examined(order)),
-        "issued": Make.text(report.issued), "resultsInterpreter": Make.list([Make.named(item.words(\.radiologistId))]),
+        "issued": Make.text(report.issued), "resultsInterpreter": Make.list([Make.named(item.radiologist?.asWords)]),
         "imagingStudy": Make.list(studies(of: order)), "conclusion": Make.text(report.conclusion),
         "presentedForm": Make.list(attachments(of: report)),
       ])
@@ -60,7 +60,7 @@ extension ChartResources {
       "status": .text(report.isWithdrawn || report.status == "cancelled" ? "entered-in-error" : "current"),
       "docStatus": Make.text(Self.stages[report.status]), "type": Self.reportType,
       "date": Make.text(report.issued ?? item.instant(\.createdAt)),
-      "author": Make.list([Make.named(item.words(\.radiologistId))]), "description": Make.text(procedure(of: item)),
+      "author": Make.list([Make.named(item.radiologist?.asWords)]), "description": Make.text(procedure(of: item)),
     ])
   }
 
