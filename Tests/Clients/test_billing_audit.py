@@ -1,6 +1,7 @@
 """From the stream through a Lambda function into PostgreSQL."""
 
 import json
+import os
 import pathlib
 import sys
 import urllib.parse
@@ -25,6 +26,15 @@ tables:
     StreamSpecification: {StreamEnabled: true, StreamViewType: NEW_AND_OLD_IMAGES}
 sink: {table: orders}
 """
+BEFORE_THE_KEY: str = """
+    DELETE FROM gantry_migrations WHERE family = 'core' AND version = 12;
+    DROP FUNCTION gantry_record_audit;
+    ALTER TABLE billing_ledger_audit ALTER table_name DROP DEFAULT, ALTER event_id DROP DEFAULT,
+      DROP CONSTRAINT billing_ledger_audit_patient_id_encounter_id_changed_at_key;
+    CREATE INDEX billing_ledger_audit_patient ON billing_ledger_audit (patient_id)"""
+EARLIER_ROW: str = """
+    INSERT INTO billing_ledger_audit VALUES ('p', :encounter, '', :status,
+      CAST(:at AS timestamptz) + :micros * interval '1 microsecond', now(), 'orders', uuid_send(gen_random_uuid()))"""
 
 
 @pytest.fixture
@@ -43,10 +53,9 @@ def test_each_status_change_is_audited_once_although_postgres_dies(data: str, tm
     client: Any = boto3.session.Session("local", "local", region_name="us-east-1").client(
         "dynamodb", endpoint_url=environment["AWS_ENDPOINT_URL"]
     )
-    # The sink has an audit table of the same name.
-    gantry("cluster", "stop", "sink", "--data", data)
     with billing_audit.connect() as database:
-        database.run(f"DROP TABLE billing_ledger_audit; {billing_audit.TABLE}")
+        eventually(lambda: database.run("SELECT to_regclass('billing_ledger_audit') IS NOT NULL"), [[True]])
+    gantry("cluster", "stop", "sink", "--data", data)
     gantry("cluster", "kill", "postgres", "--data", data)
     statuses = ["PENDING", "SCHEDULED", "IN_PROGRESS", "COMPLETED"]
     patients = ["a", "b", "c", "o'brien"]
@@ -67,3 +76,33 @@ def test_each_status_change_is_audited_once_although_postgres_dies(data: str, tm
         with billing_audit.connect() as database:
             expected = [[patient, *step] for patient in patients for step in zip(statuses, statuses[1:])]
             eventually(lambda: database.run(query), expected)
+            # The sink finds the function's rows, and adds none.
+            gantry("cluster", "start", "sink", "--data", data)
+            eventually(lambda: database.run("SELECT DISTINCT table_name FROM billing_ledger_audit"), [["orders"]])
+            assert database.run(query) == expected
+
+
+def test_an_earlier_audit_gets_its_key_and_changes_of_one_time_all_stay(data: str) -> None:
+    endpoint = environment_of(json.loads(pathlib.Path(data, "cluster.json").read_text()))["AWS_ENDPOINT_URL"]
+    session = boto3.session.Session("local", "local", region_name="us-east-1")
+    table: Any = session.resource("dynamodb", endpoint_url=endpoint).Table("orders")
+    moment, long_id = "2030-01-01T00:00Z", os.urandom(2000).hex()
+    query = """SELECT new_status, extract(microseconds FROM changed_at)::int FROM billing_ledger_audit
+        WHERE encounter_id = 'e' ORDER BY changed_at"""
+    with billing_audit.connect() as database:
+        eventually(lambda: database.run("SELECT bool_and(loaded_at IS NOT NULL) FROM gantry_tables"), [[True]])
+        gantry("cluster", "stop", "sink", "--data", data)
+        database.run(BEFORE_THE_KEY)
+        for encounter, status, micros in [("e", "A", 0), ("e", "B", 0), ("e", "C", 1), ("e", "D", 7), (long_id, "L", 0)]:
+            database.run(EARLIER_ROW, encounter=encounter, status=status, at=moment, micros=micros)
+        gantry("cluster", "start", "sink", "--data", data)
+        kept = [["A", 0], ["B", 1], ["C", 2], ["D", 7]]
+        eventually(lambda: database.run(query), kept)
+
+        for patient, encounter in ("p", "e"), ("long", long_id):
+            for status in "XYZ":
+                table.put_item(Item={"patientId": patient, "encounterId": encounter, "orderStatus": status, "updatedAt": moment})
+        eventually(lambda: database.run("SELECT count(*) FROM billing_ledger_audit"), [[9]])
+        for _ in range(2):
+            database.run(billing_audit.UPSERT, patient="p", encounter="e", old="Z", new="H", at="2030-01-01T00:00:01Z")
+        assert database.run(query) == [*kept, ["Y", 8], ["Z", 9], ["H", 1_000_000]]

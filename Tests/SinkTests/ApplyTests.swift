@@ -70,7 +70,7 @@ import Testing
     try bench.connection.query("UPDATE gantry_shards SET position = NULL")
     #expect(try bench.apply(records, lease).audited == 0)
     let rows = try bench.rows(
-      "SELECT patient_id p, encounter_id e, old_status o, new_status n, to_char(changed_at, 'YYYY-MM-DD HH24:MI:SS') t FROM billing_ledger_audit ORDER BY changed_at, e, o, n"
+      "SELECT patient_id p, encounter_id e, old_status o, new_status n, to_char(changed_at, 'YYYY-MM-DD HH24:MI:SS') t FROM billing_ledger_audit ORDER BY t, e, o, n"
     )
     #expect(
       rows

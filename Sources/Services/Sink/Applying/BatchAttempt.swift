@@ -20,7 +20,7 @@ package struct BatchAttempt: Sendable {
   package let refusal: PostgresError?
   /// Whether it looks who else has the rows that its items are new to.
   package var asksForHolders: Bool = false
-  /// Whether new items and audit rows go in without `ON CONFLICT`, which searches the index a second time.
+  /// Whether new items go in without `ON CONFLICT`, which searches the index a second time.
   package var insertsPlainly: Bool
   package var patience: LockPatience = .full
 

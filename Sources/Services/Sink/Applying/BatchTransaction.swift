@@ -17,8 +17,6 @@ package struct BatchTransaction {
   /// The last change of each item, in the batch's order.
   private var newest: [ItemChange] = []
   private var auditRows: [AuditRow] = []
-  /// Whether the mirror is past one of the records, so that the audit may have it too.
-  private var isReadAgain: Bool = false
 
   private var outcome: ApplyOutcome
   private var generation = 0
@@ -154,7 +152,6 @@ package struct BatchTransaction {
     }
     if let known = state.version, place.repeats ? known.sequence != change.sequence : known >= version {
       outcome.stale += 1
-      isReadAgain = true
       return
     }
     assignment.items.append(change.identity.id)
@@ -385,8 +382,7 @@ package struct BatchTransaction {
   }
 
   private func auditStatements() -> [Statement] {
-    let areNew: Bool = attempt.insertsPlainly && !isReadAgain
-    return auditRows.isEmpty ? [] : [AuditRow.insert(auditRows, areNew: areNew, table: table, into: schema.audit)]
+    auditRows.isEmpty ? [] : [AuditRow.insert(auditRows, table: table, into: schema.audit)]
   }
 }
 

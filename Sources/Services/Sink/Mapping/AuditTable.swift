@@ -2,7 +2,7 @@ internal import PostgreSQL
 
 /// `billing_ledger_audit` as the database has it: the sink's own, or one that was there before and stays as it is.
 package enum AuditTable: Sendable, Equatable {
-  /// It knows each change by its id.
+  /// It knows each change by its id. ``AuditSchema`` has the function that fills it.
   case own
   /// The ids are in `gantry_audit_events`.
   ///
@@ -14,17 +14,12 @@ package enum AuditTable: Sendable, Equatable {
 
   /// Takes the columns' values, the ids, and for the sink's own table the mirrored table's name. A change that was told
   /// before is not told again.
-  ///
-  /// - Parameter areNew: then such a change may make the statement fail.
-  package func insertion(areNew: Bool = false) -> String {
+  package var insertion: String {
     switch self {
     case .own:
       """
-      INSERT INTO billing_ledger_audit
-        (patient_id, encounter_id, old_status, new_status, changed_at, event_id, table_name)
-      SELECT v.a, v.b, v.c, v.d, v.e, v.f, $7
-      FROM unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::timestamptz[], $6::bytea[]) AS v(a, b, c, d, e, f)
-      \(areNew ? "" : "ON CONFLICT (event_id) DO NOTHING")
+      SELECT 1 FROM gantry_record_audit(
+        $1::text[], $2::text[], $3::text[], $4::text[], $5::timestamptz[], $6::bytea[], $7::text)
       """
     case .foreign(let isUniqueByTime):
       """
@@ -65,7 +60,7 @@ package enum AuditTable: Sendable, Equatable {
     guard required.isEmpty else { throw refusal("needs a value for \(required.joined(separator: ", "))") }
     let table = AuditTable.foreign(isUniqueByTime: try isUniqueByTime(connection))
     do {
-      try connection.query("EXPLAIN \(table.insertion())", Array(repeating: .null, count: 6))
+      try connection.query("EXPLAIN \(table.insertion)", Array(repeating: .null, count: 6))
     } catch {
       guard !error.isPassing else { throw error }
       throw refusal("cannot be filled: \(error.message)")

@@ -30,6 +30,7 @@ extension Migration.Family {
       Migration(version: 9, name: "audit of the user's own", sql: CoreSchema.auditEvents),
       Migration(version: 10, name: "unmapped columns", sql: CoreSchema.unmappedColumns),
       Migration(version: 11, name: "edits by SQL", sql: CoreSchema.edits),
+      Migration(version: 12, name: "audit by other programs", sql: AuditSchema.sharing),
     ])
 
   /// Patients, orders, reports and billing of a radiology department; for mappings that say `schema: radiology`.

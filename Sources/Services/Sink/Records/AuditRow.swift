@@ -36,7 +36,7 @@ struct AuditRow: Hashable, Sendable {
     return PostgresText.escaped(text)
   }
 
-  static func insert(_ rows: [AuditRow], areNew: Bool, table: String, into audit: AuditTable) -> Statement {
+  static func insert(_ rows: [AuditRow], table: String, into audit: AuditTable) -> Statement {
     func column(_ value: (AuditRow) -> [UInt8]) -> Parameter { .array(ArrayColumn(.text, rows.map(value))) }
     var times: ArrayColumn = ArrayColumn(.timestamp)
     for row in rows { times.append(time: row.changedAt) }
@@ -44,6 +44,6 @@ struct AuditRow: Hashable, Sendable {
       column(\.patientID), column(\.encounterID), column(\.oldStatus), column(\.newStatus),
       .array(times), .array(ArrayColumn(.bytea, rows.map(\.eventID))),
     ]
-    return Statement(audit.insertion(areNew: areNew), audit == .own ? parameters + [.text(table)] : parameters)
+    return Statement(audit.insertion, audit == .own ? parameters + [.text(table)] : parameters)
   }
 }
