@@ -27,7 +27,12 @@ REGION = f"{SMALL_LOGS}regions: [{FIRST}]\n"
 SERVICES = """
 tables:
   - TableName: charts
-    AttributeDefinitions: [{AttributeName: PK, AttributeType: S}, {AttributeName: SK, AttributeType: S}]
+    AttributeDefinitions: [{AttributeName: PK, AttributeType: S}, {AttributeName: SK, AttributeType: S},
+                           {AttributeName: GSI1PK, AttributeType: S}, {AttributeName: GSI1SK, AttributeType: S}]
+    GlobalSecondaryIndexes:
+      - IndexName: by-status
+        KeySchema: [{AttributeName: GSI1PK, KeyType: HASH}, {AttributeName: GSI1SK, KeyType: RANGE}]
+        Projection: {ProjectionType: ALL}
     KeySchema: [{AttributeName: PK, KeyType: HASH}, {AttributeName: SK, KeyType: RANGE}]
     StreamSpecification: {StreamEnabled: true, StreamViewType: NEW_AND_OLD_IMAGES}
 postgres: {}

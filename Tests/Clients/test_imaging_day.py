@@ -20,7 +20,12 @@ tls: required
 regions: [{name: eu-west-1, shards: 1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]
 tables:
   - TableName: ris
-    AttributeDefinitions: [{AttributeName: PK, AttributeType: S}, {AttributeName: SK, AttributeType: S}]
+    AttributeDefinitions: [{AttributeName: PK, AttributeType: S}, {AttributeName: SK, AttributeType: S},
+                           {AttributeName: GSI1PK, AttributeType: S}, {AttributeName: GSI1SK, AttributeType: S}]
+    GlobalSecondaryIndexes:
+      - IndexName: by-status
+        KeySchema: [{AttributeName: GSI1PK, KeyType: HASH}, {AttributeName: GSI1SK, KeyType: RANGE}]
+        Projection: {ProjectionType: ALL}
     KeySchema: [{AttributeName: PK, KeyType: HASH}, {AttributeName: SK, KeyType: RANGE}]
 gateway: {table: ris}
 documents: {}

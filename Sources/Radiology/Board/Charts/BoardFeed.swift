@@ -21,7 +21,7 @@ actor BoardFeed: ShardConsumer {
   }
 
   /// Returns when nobody watches, or the stream has ended. Throws if changes were missed.
-  func run(index: ChartQueries.StatusIndex) async throws {
+  func run(index: OrderIndex) async throws {
     readers = try await readers.skippingToLatest()
     try await follow(
       stream, at: queries.service,
@@ -32,7 +32,7 @@ actor BoardFeed: ShardConsumer {
   }
 
   /// The first pass loads. The second finds what the index did not have yet. Later ones remove old orders.
-  private func compare(with index: ChartQueries.StatusIndex) async throws {
+  private func compare(with index: OrderIndex) async throws {
     let settled = ContinuousClock.now + BoardLimits.indexLag
     var earlyPages = 1
     for pass in 1... {
@@ -54,7 +54,7 @@ actor BoardFeed: ShardConsumer {
   }
 
   /// Goes through older examinations. An unread one then stays in the model until it is reported.
-  private func findUnread(in index: ChartQueries.StatusIndex, pagesMax: Int, betweenPages: () async -> Void)
+  private func findUnread(in index: OrderIndex, pagesMax: Int, betweenPages: () async -> Void)
     async throws
   {
     let orders = queries.olderOrders(in: index)

@@ -7,13 +7,7 @@ internal import Tables
 
 /// The board's reads of the table. All reads of items are queries: the board needs no right to `GetItem`.
 struct ChartQueries: Sendable {
-  struct StatusIndex {
-    let name: String
-    let hasAllAttributes: Bool
-  }
-
   private static let keys = RecordKey.names
-  private static let indexKeys = (partition: Order.name(\.statusKey), sort: Order.name(\.statusPlace))
 
   let service: ServiceConnection
   private let table: TableClient
@@ -31,20 +25,12 @@ struct ChartQueries: Sendable {
   func stream() async throws -> String { try await service.stream(of: table.name) }
 
   /// The index of orders by status.
-  func statusIndex() async throws -> StatusIndex {
-    let answer = try await service.call("DescribeTable", JSONValue(fields: ["TableName": .text(table.name)]))
-    let wanted = [Self.indexKeys.partition, Self.indexKeys.sort]
-    for index in answer["Table"]?["GlobalSecondaryIndexes"]?.elements ?? [] {
-      let keys: [String] = (index["KeySchema"]?.elements ?? []).compactMap { $0["AttributeName"]?.text }
-      if keys == wanted, let name: String = index["IndexName"]?.text {
-        return StatusIndex(name: name, hasAllAttributes: index["Projection"]?["ProjectionType"]?.text == "ALL")
-      }
-    }
-    throw BoardError("the table \(table.name) needs a global index with the keys \(wanted.joined(separator: " and "))")
+  func statusIndex() async throws -> OrderIndex {
+    try await OrderIndexes(of: table.name, at: service.client, for: .board).byStatus
   }
 
   /// The patients who belong on the board; those with open orders come first.
-  func patients(in index: StatusIndex) async throws -> (ids: [String], isPartial: Bool) {
+  func patients(in index: OrderIndex) async throws -> (ids: [String], isPartial: Bool) {
     var ids: [String] = []
     var seen: Set<String> = []
     var isPartial = false
@@ -58,7 +44,7 @@ struct ChartQueries: Sendable {
   }
 
   /// The older examinations that may be unread, or were reported lately.
-  func olderOrders(in index: StatusIndex) -> TableRead {
+  func olderOrders(in index: OrderIndex) -> TableRead {
     var read = orders(.completed, in: index, comparedToHorizon: "<")
     read.limit = BoardLimits.olderOrdersPerPage
     if index.hasAllAttributes {
@@ -120,9 +106,9 @@ struct ChartQueries: Sendable {
   }
 
   /// The partitions of the orders with this status, newest first.
-  private func orders(_ status: OrderState, in index: StatusIndex, comparedToHorizon comparison: String?) -> TableRead {
+  private func orders(_ status: OrderState, in index: OrderIndex, comparedToHorizon comparison: String?) -> TableRead {
     let worklist = Order.worklist(ofStatus: status.rawValue)
-    var read = Self.query(worklist, sort: comparison.map { ($0, horizon) }, by: Self.indexKeys)
+    var read = Self.query(worklist, sort: comparison.map { ($0, horizon) }, by: index.keys)
     read.index = index.name
     read.projection = Self.keys.partition
     read.isConsistent = false

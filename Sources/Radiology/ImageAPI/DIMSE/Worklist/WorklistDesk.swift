@@ -13,6 +13,7 @@ struct WorklistDesk: Sendable {
   private static let pendingWithUnmatchedKeys = 0xFF01
   private static let outOfResources = 0xA700
   private static let wrongIdentifier = 0xA900
+  private static let unableToProcess = 0xC000
   /// "Incorrect worklist entry selected" (PS3.16, CID 9300).
   private static let wrongEntryCode = "110514"
 
@@ -38,11 +39,16 @@ struct WorklistDesk: Sendable {
       throw DIMSERefusal(Self.wrongIdentifier, "a date or a time of the query is malformed")
     }
     var found: [(start: String, patient: String, outline: String)] = []
-    let isWhole = try await worklist.visit(query.scope, where: query.mayFit) { step, patient in
-      guard let answer = query.answer(for: step, of: patient) else { return true }
-      guard found.count < Self.entriesMax else { return false }
-      found.append((step.day + (step.time ?? "") + step.id, patient.id, answer.outline))
-      return true
+    let isWhole: Bool
+    do {
+      isWhole = try await worklist.visit(query.scope, where: query.mayFit) { step, patient in
+        guard let answer = query.answer(for: step, of: patient) else { return true }
+        guard found.count < Self.entriesMax else { return false }
+        found.append((step.day + (step.time ?? "") + step.id, patient.id, answer.outline))
+        return true
+      }
+    } catch let missing as OrderIndexes.Missing {
+      throw DIMSERefusal(Self.unableToProcess, "the table \(missing.need)")
     }
     for entry in found { pass.note(listed: entry.patient) }
     var answer =
