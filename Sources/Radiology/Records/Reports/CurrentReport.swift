@@ -1,4 +1,4 @@
-/// What a report says after all its versions. They count as ``VersionOrder`` says.
+/// What a report says after all its versions. They count as ``CountingOrder`` says.
 struct CurrentReport {
   private static let inheritedMark = "[Earlier text. A correction has replaced or withdrawn part of it:]\n"
   private static let impressionMark = "[Replaced by a corrected impression:] "
@@ -28,7 +28,7 @@ struct CurrentReport {
 
   /// - Parameter versions: in the order of their arrival, which decides between signed versions of one time.
   init(_ versions: [ReportVersion]) {
-    let order = VersionOrder(versions)
+    let order = CountingOrder(versions)
     var applied: [ReportVersion] = []
     for place in order.places {
       // After a withdrawal there is no signed text that an unsigned one could hide.

@@ -1,7 +1,7 @@
 /// The order in which the versions of a report count.
 ///
 /// Times decide, but statuses come first: a correction follows the text that it corrects, whatever the clocks say.
-struct VersionOrder {
+struct CountingOrder {
   private let versions: [ReportVersion]
   /// They sort as words do. So a rank that extends another one comes right after it.
   private var ranks: [[Int]]
@@ -50,6 +50,6 @@ extension [VersionItem] {
   /// The versions of one report, from the first that counts to the last.
   package var inCountingOrder: [VersionItem] {
     let stored = compactMap { item in ReportVersion(item).map { (version: $0, item: item) } }
-    return VersionOrder(stored.map(\.version)).places.map { stored[$0].item }
+    return CountingOrder(stored.map(\.version)).places.map { stored[$0].item }
   }
 }
