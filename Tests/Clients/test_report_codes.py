@@ -40,6 +40,11 @@ def test_each_file_gets_its_mentions_with_traits_and_spans(tmp_path):
     assert (denied["historical"], denied["otherPerson"], past["historical"], family["otherPerson"]) == (False, False, True, True)
 
 
+def test_the_tags_of_word_do_not_end_a_sentence(tmp_path):
+    ((mention,),) = found(tmp_path, ["<html><p>No<o:p></o:p> <st1:p>pneumothorax</st1:p>.</p>"])
+    assert (mention["concept"], mention["certainty"]) == ("Pneumothorax", "absent")
+
+
 def test_later_tables_add_replace_and_switch_off(tmp_path):
     first = "Chest CT,,,,,CPT,00000\nascites,,,,,ICD-10-CM,R18.0\nCyst of spleen,finding,cyst,Spleen,,urn:site,1\n"
     second = "Cough,,,,,,,,off\nPneumothorax,,ptx,,,,,,off\nPneumothorax,,,,,SNOMED CT,,,off\nCyst of spleen,,,,,urn:site,2\n"

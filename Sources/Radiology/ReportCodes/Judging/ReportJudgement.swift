@@ -4,6 +4,7 @@ package struct ReportJudgement: Sendable {
   package enum Flag: String, Sendable {
     case contradiction
     case unclearAddendum = "unclear-addendum"
+    case unclearSections = "unclear-sections"
     case otherLanguage = "other-language"
     case tooLong = "too-long"
 
@@ -11,6 +12,7 @@ package struct ReportJudgement: Sendable {
       switch self {
       case .contradiction: "The report contradicts itself about a finding. That finding is left out."
       case .unclearAddendum: "An addendum is not understood. All findings are left out."
+      case .unclearSections: "The findings cannot be told from the indication. They are left out."
       case .otherLanguage: "The report is not in English. All findings are left out."
       case .tooLong: "The text has over \(ReportJudgement.mentionsMax) mentions. All findings are left out."
       }
@@ -47,6 +49,13 @@ package struct ReportJudgement: Sendable {
       mentions[index].isOverruled = true
     }
     if !conflicts.contradicted.isEmpty { flag = .contradiction }
+    if Self.endsInRequest(statements) { flag = flag ?? .unclearSections }
+  }
+
+  /// The indication runs to the end of the text, and names findings after its heading and its first sentence.
+  private static func endsInRequest(_ statements: [ReportStatement]) -> Bool {
+    let request = statements.reversed().prefix { $0.section.heading == [.requestHeading] }
+    return request.dropLast(2).flatMap(\.mentions).contains { $0.isCurrentFinding && $0.certainty != .absent }
   }
 
   /// "This has resolved", "It is probably an artifact", and "None" under a line of a template.

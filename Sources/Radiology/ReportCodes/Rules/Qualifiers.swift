@@ -15,11 +15,22 @@ struct ReportQualifiers {
     var concept: String?
   }
 
-  private var sides: [Key: Set<Side?>] = [:]
+  /// Where a qualifier was stated. It does not hold for the other side, or for another spinal level.
+  private struct Origin: Hashable {
+    var side: Side?
+    var level: String?
+
+    func reaches(_ mention: Mention) -> Bool {
+      let levels = Set([level, mention.wording.level].compactMap(\.self))
+      return Set([side, mention.side]) != [.left, .right] && levels.count < 2
+    }
+  }
+
+  private var origins: [Key: Set<Origin>] = [:]
 
   /// The name of a present finding is a remote qualifier too, and so are its words.
   init(remote: [Qualifier], mentions: [Mention], cues: PhraseTree<Cues>) {
-    for qualifier in remote { sides[Key(qualifier: qualifier)] = [nil] }
+    for qualifier in remote { origins[Key(qualifier: qualifier)] = [Origin()] }
     for mention in mentions where mention.isCurrentFinding && mention.certainty == .present {
       let names = [mention.concept.stems, mention.wording.term].map {
         Key(qualifier: Qualifier(stems: $0, isRemote: true))
@@ -28,7 +39,7 @@ struct ReportQualifiers {
         Key(qualifier: $0, concept: mention.concept.name)
       }
       for key in own + names {
-        sides[key, default: []].insert(mention.side)
+        origins[key, default: []].insert(Origin(side: mention.side, level: mention.wording.level))
       }
     }
   }
@@ -38,7 +49,7 @@ struct ReportQualifiers {
     let stated = mention.concept.qualifiers.filter {
       let key = Key(qualifier: $0, concept: $0.isRemote ? nil : mention.concept.name)
       return $0.isRemote && $0.stems == mention.wording.term
-        || sides[key, default: []].contains { Set([$0, mention.side]) != [.left, .right] }
+        || origins[key, default: []].contains { $0.reaches(mention) }
     }
     var mention = mention
     mention.qualifiers = stated.allSatisfy(\.isRemote) ? stated : stated.filter { !$0.isRemote }

@@ -12,9 +12,7 @@ struct ReportFocus {
   private(set) var level: (stem: String, site: Int)?
 
   mutating func move(to sentence: ReportSentence) {
-    let levels = sentence.places.filter { sentence.stem($0.range.upperBound) != "nerv" }
-      .map { (stem: sentence.words[$0.range.lowerBound].stem, site: $0.concept) }
-    level = levels.first { $0.stem.last?.isNumber == true } ?? level
+    level = sentence.places.compactMap { sentence.level(at: $0.range) }.first ?? level
     if let last = sentence.places.last {
       let words = sentence.preceding(last.range.upperBound, until: .joints + [.verb, .preposition])
       place = (last.concept, sentence.partStems(at: words))

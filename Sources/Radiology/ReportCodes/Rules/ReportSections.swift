@@ -22,12 +22,15 @@ struct ReportSections {
   private static let headingWordsMax = 15
 
   private let lines: [Line]
+  /// The last sentence that says that the examination was performed, or -1.
+  private let lastAnnouncement: Int
   private var headings: [Cues?]
   private var sequels: [Sequel] = []
   private(set) var sections: [Section] = []
 
   init(_ lines: [Line]) {
     self.lines = lines
+    lastAnnouncement = lines.lastIndex { $0.sentence.announcesExamination } ?? -1
     headings = lines.map { $0.heading ?? Self.heading(inLabelOf: $0.sentence) }
     findSequels()
     // The department puts the sender's whole text, with its title, under a heading of its own.
@@ -156,14 +159,17 @@ struct ReportSections {
     if lines[index - 1].heading != nil || last.words.last?.stem == ":" { return false }
     if sentence.isListed { return silent.has(.techniqueHeading) && sentence.number == 1 && lineEnds > 1 }
     if cues.has(.person), !silent.has(any: [.techniqueHeading, .comparisonHeading]) { return false }
-    let describesAnatomy =
-      cues.has(.normal) && !sentence.places.isEmpty && !sentence.isFinding.contains(true)
-      || sentence.lead.hasArticle && sentence.placeAt[0] != nil
-    let observes = cues.has(.observes) || describesAnatomy
+    if silent.has(any: [.requestHeading, .pastHeading, .comparisonHeading]), turnsToImages(at: index) { return true }
+    let observes = cues.has(.observes) || sentence.describesAnatomy
     if observes, lineEnds > 0 || silent.has(.techniqueHeading) { return true }
     return lineEnds > 1
       || lineEnds > 0
         && (isBodyLabel || sequels[index] == .nothing && !silent.has(any: [.adviceHeading, .doubtHeading]))
+  }
+
+  /// The referrer may quote findings, so nothing counts before a sentence that announces the examination.
+  private func turnsToImages(at index: Int) -> Bool {
+    lines[index].sentence.announcesExamination || index > lastAnnouncement && lines[index].sentence.beginsFindings
   }
 
   /// Bare names at the top, such as "Pneumonia. Cough.", are the indication if a whole report follows them.

@@ -10,6 +10,7 @@ extension ReportSentence {
       if words[index].lead.hasBullet, self[index].has(.affirms), !seen.has(any: [.doubts, .supposes]) {
         words[index].cues.add([.stop])
       }
+      if beginsAdvice(index) { words[index].cues.add([.stop]) }
       if seen.has(.denies), namesKnownTerm(after: index) { words[index].cues.add([.stop, .weak]) }
       if self[index].has(.stop), !self[index].has(.weak) { seen = [] }
       if self[index].has(.denies) { seen.remove([.or, .comma]) }
@@ -18,6 +19,16 @@ extension ReportSentence {
       if isFinding[index] && seen.has(any: .forward) || self[index].has(any: .forward) { seen.remove(.backward) }
       if !self[index].has(.attaches) { seen.add(self[index].has(.stop) ? self[index].without([.comma]) : self[index]) }
     }
+  }
+
+  /// "Aneurysm - further evaluation is recommended". In "aneurysm - should be excluded", the advice has no subject.
+  private func beginsAdvice(_ index: Int) -> Bool {
+    let isSetOff = words[index].lead.hasBullet || [",", ":"].contains(stem(index - 1))
+    guard index > 0, isSetOff, !self[index].has(any: .backward + .joints + [.modal, .verb]) else { return false }
+    let rest = following(index, until: [.stop])
+    let isAdvised = rest.contains { ["recommended", "advised"].contains(words[$0].stem) }
+    let doubtsFinding = rest.contains { isFinding[$0] || ["exclud", "confirm", "rul"].contains(words[$0].stem) }
+    return isAdvised && !doubtsFinding
   }
 
   /// "No calcification within the nodule" takes the nodule for granted.

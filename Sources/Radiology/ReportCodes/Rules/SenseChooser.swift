@@ -28,9 +28,16 @@ struct SenseChooser {
   let setting: SentenceSetting
   let vocabulary: ReportVocabulary
 
+  private var isSplit: Bool { senses.allSatisfy(\.phrase.isSplit) }
+  private var veto: OrganVeto { OrganVeto(term: term, sentence: sentence, setting: setting, vocabulary: vocabulary) }
+
   /// There is one choice for each site of a list.
   func choices() -> [Choice] {
-    let isSplit = senses.allSatisfy(\.phrase.isSplit)
+    let tied = tiedPlaces()
+    return choices(among: tied).filter { !veto.forbids($0.sense, tied: tied) }
+  }
+
+  private func tiedPlaces() -> [ReportSentence.Place] {
     var tied = isSplit ? sentence.places(describedBy: term) : sentence.places(tiedTo: term)
     // The lower lobe under the label "Thyroid:" is not the lung's.
     if setting.label.count == 1, let organ = setting.label.first, decides(organ), vocabulary.region(of: organ) != organ
@@ -40,7 +47,10 @@ struct SenseChooser {
           && vocabulary.region(of: $0.concept) != vocabulary.region(of: organ)
       }
     }
-    tied.removeAll(where: isVentricleOfOtherOrgan)
+    return tied.filter { !veto.isOfOtherOrgan($0) }
+  }
+
+  private func choices(among tied: [ReportSentence.Place]) -> [Choice] {
     if let place = tied.first(where: { decides($0.concept) })
       ?? tied.first(where: { !sentence.stands($0, after: .projection) })
     {
@@ -54,19 +64,9 @@ struct SenseChooser {
     return choice(at: implied.first(where: decides) ?? fallback).map { [$0] } ?? []
   }
 
-  /// The table gives a bare "ventricle" to the brain, but the heart has two as well.
-  private func isVentricleOfOtherOrgan(_ place: ReportSentence.Place) -> Bool {
-    guard place.range.count == 1, sentence.words[place.range.lowerBound].stem.hasPrefix("ventric") else { return false }
-    let around =
-      sentence.preceding(place.range.lowerBound, until: []) + sentence.following(place.range.upperBound, until: [])
-    let others = sentence.places(at: around).map(\.concept) + setting.label
-    let context = others.isEmpty ? [setting.examination.site].compactMap(\.self) : others
-    let regions = context.filter { !vocabulary.isTissue($0) }.map(vocabulary.region)
-    return !regions.isEmpty && !regions.contains(vocabulary.region(of: place.concept))
-  }
-
   private func impliedSites() -> [Int] {
-    let earlier = sentence.places(at: sentence.preceding(term.lowerBound, until: [])).first?.concept
+    let before = sentence.places(at: sentence.preceding(term.lowerBound, until: []))
+    let earlier = before.first { !veto.isOfOtherOrgan($0) }?.concept
     let topic = earlier ?? setting.topic
     let named = setting.label.isEmpty ? [topic].compactMap(\.self) : [earlier].compactMap(\.self) + setting.label
     guard let examined = setting.examination.site else { return named }
@@ -75,7 +75,7 @@ struct SenseChooser {
     let hasStrayed = named.contains {
       vocabulary.isTissue($0) ? isWide : !setting.label.isEmpty || !setting.examination.covers($0, vocabulary)
     }
-    return hasStrayed ? named : named + [examined]
+    return hasStrayed || isWide && veto.namesUnknownOrgan ? named : named + [examined]
   }
 
   private func decides(_ site: Int) -> Bool { choice(at: site)?.sense.sites.isEmpty == false }

@@ -40,15 +40,19 @@ struct SentenceReading {
     }.flatMap(\.values).filter { $0.isRemote && !$0.isException }
   }
 
-  /// A qualifier counts if it is as certain as its term.
-  private func qualifiers(of concept: Concept, at term: Range<Int>) -> Set<Qualifier> {
+  /// A qualifier counts if it is as certain as its term. One that is a spinal level must be the mention's own.
+  private func qualifiers(of concept: Concept, at term: Range<Int>, place: Range<Int>?) -> Set<Qualifier> {
     let wanted = concept.qualifiers.filter { !$0.isRemote }
     guard !wanted.isEmpty else { return [] }
     let words = sentence.description(of: term)
     let certainty = scopes[term.lowerBound].certainty(of: .finding)
     let starts = words.filter { sentence.stem($0 - 1) != "non" && scopes[$0].certainty(of: .finding) == certainty }
+    var wordings = starts.map { $0..<words.upperBound }
+    if let place, sentence.level(at: place) != nil {
+      wordings = wordings.filter { sentence.placeAt[$0.lowerBound] == nil } + [place]
+    }
     let stated = wanted.filter { qualifier in
-      starts.contains { sentence.words[$0..<words.upperBound].starts(with: qualifier.stems) { $0.stem == $1 } }
+      wordings.contains { sentence.words[$0].starts(with: qualifier.stems) { $0.stem == $1 } }
     }
     let hidden = stated.filter(\.isException).flatMap(\.stems)
     return stated.filter { !$0.stems.allSatisfy(hidden.contains) }
@@ -78,6 +82,7 @@ struct SentenceReading {
     var found = mention(
       of: choice.sense.concept, at: words(of: choice, term), head: term, side: side(of: choice, term), site: choice.site
     )
+    found.qualifiers = qualifiers(of: found.concept, at: term, place: choice.place)
     guard found.concept.kind == .finding else { return found }
     found.wording = Wording(of: term, in: sentence, choice: choice, focus: setting.focus, vocabulary)
     found.isHistorical = found.isHistorical || found.hasOnlyCodesOfHistory
@@ -92,8 +97,7 @@ struct SentenceReading {
     return Mention(
       concept: concept, span: span, text: String(String.UnicodeScalarView(text[span])),
       certainty: cues.certainty(of: concept.kind), isHistorical: cues.isHistorical(concept.kind),
-      isOtherPerson: cues.isOtherPerson, side: side, site: site.map { vocabulary.concepts[$0] },
-      qualifiers: qualifiers(of: concept, at: head))
+      isOtherPerson: cues.isOtherPerson, side: side, site: site.map { vocabulary.concepts[$0] })
   }
 }
 

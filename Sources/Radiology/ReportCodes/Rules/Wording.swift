@@ -49,7 +49,9 @@ extension Wording {
     where vocabulary.concepts.lineage(of: site).dropFirst().contains(where: { $0 == organ.first }) {
       details.insert(vocabulary.concepts[site].name)
     }
-    if let level = focus.level, [nil, vocabulary.region(of: level.site)].contains(organ.last) {
+    if let level = choice.place.flatMap(sentence.level(at:)) ?? focus.level,
+      [nil, vocabulary.region(of: level.site)].contains(organ.last)
+    {
       details.insert(level.stem)
       self.level = level.stem
     }
@@ -62,6 +64,19 @@ extension Wording {
 }
 
 extension ReportSentence {
+  /// The spinal level that these words of anatomy name, by its upper vertebra. "L5 nerve" names none.
+  func level(at place: Range<Int>) -> (stem: String, site: Int)? {
+    let first = words[place.lowerBound].stem
+    guard first.last?.isNumber == true, stem(place.upperBound) != "nerv" else { return nil }
+    // The upper vertebra of "L4-L5" is L4, whichever of the two is asked for.
+    if let upper = place.lowerBound > 0 ? placeAt[place.lowerBound - 1] : nil, upper.range.count == 1,
+      words[upper.range.lowerBound].stem.last?.isNumber == true
+    {
+      return (words[upper.range.lowerBound].stem, upper.concept)
+    }
+    return placeAt[place.lowerBound].map { (first, $0.concept) }
+  }
+
   /// Sides and positions.
   func partStems(at indices: some Sequence<Int>) -> Set<String> {
     Set(indices.filter { self[$0].has(any: [.left, .right, .position]) }.map { words[$0].stem })

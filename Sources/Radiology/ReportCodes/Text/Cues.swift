@@ -76,6 +76,8 @@ enum CueRole: UInt128, CaseIterable {
   case projection
   /// Anatomy that lies in all regions: "bone".
   case tissue
+  /// The table gives it to one organ, but other organs have it too: "hilum", "infiltrate".
+  case shared
   case left, right, bilateral
   /// Tells parts of one organ apart: "medial".
   case position

@@ -1,8 +1,8 @@
 extension ReportVocabulary {
-  /// As stems: "-ive" has lost its "e", and "-osis" its "is".
+  /// As stems: "-ive" has lost its "e", and "-osis" its "is". The "o" ends the first half of "fronto-parietal".
   private static let medicalEndings = [
     "al", "ic", "ar", "ous", "ary", "ory", "oid", "iv", "ior", "ly", "os", "it", "omy", "oma", "pathy", "plasty", "um",
-    "us", "ia", "form", "ity",
+    "us", "ia", "form", "ity", "o",
   ]
   private static let medicalPrefixes = [
     "hyper", "hypo", "intra", "inter", "extra", "peri", "para", "sub", "supra", "infra", "retro", "multi", "non",

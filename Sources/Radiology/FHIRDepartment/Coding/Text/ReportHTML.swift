@@ -23,7 +23,9 @@ struct ReportHTML {
   private var preformattedDepth = 0
 
   init(_ utf8: [UInt8]) throws {
-    guard let document = try? MarkupDocument(html: Self.withoutDeclarations(utf8)) else { throw CodingFailure.markup }
+    guard let document = try? MarkupDocument(html: Self.withoutPrefixes(Self.withoutDeclarations(utf8))) else {
+      throw CodingFailure.markup
+    }
     defer { withExtendedLifetime(document) {} }
     var next = document.firstNode
     var open: [xmlNodePtr] = []
@@ -50,6 +52,23 @@ struct ReportHTML {
       if opensDeclaration { result += "?x ".utf8 } else { result.append(utf8[place]) }
     }
     return result
+  }
+
+  /// To a browser, Word's `<o:p>` is an unknown tag within the line. libxml2 drops the prefix, and reads a paragraph.
+  private static func withoutPrefixes(_ utf8: [UInt8]) -> [UInt8] {
+    /// The letters since the last "<", or nil outside a tag's name.
+    var nameLength = Int?.none
+    return utf8.map { byte in
+      let character = Character(Unicode.Scalar(byte))
+      if let length = nameLength {
+        if character == ":", length > 0 { return UInt8(ascii: "-") }
+        if character == "/", length == 0 { return byte }
+        let isInName = character.isASCII && (character.isLetter || character.isNumber && length > 0)
+        nameLength = isInName ? length + 1 : nil
+      }
+      if character == "<" { nameLength = 0 }
+      return byte
+    }
   }
 
   private static func hidesItself(_ element: xmlNodePtr) -> Bool {
