@@ -81,13 +81,13 @@ import Testing
   }
 
   @Test(arguments: [
-    ["<html><body>", "A tear."], ["<p>A tear.", "</p>"], [#"{\E\rtf1 A tear.}"#], [#"{\rtf1\ansi A}"#],
+    ["<html><body>", "A tear."], ["<p>A tear.", "</p>"], [#"{\E\rtf1 A tear.}"#], [#"{\rtf1\ansi A tear.}"#],
   ])
-  func markupIsNeverShown(lines: [String]) async throws {
+  func markupIsNotLostWithoutADocumentStore(lines: [String]) async throws {
     let text = lines.map { line("GDT", $0) }.joined(separator: "\r")
     let warnings = try await department.send("ORU^R01", ada, request("1"), text)
-    #expect(department.storedReport("1")?.findingsText == Observation.absentDocument.text + MarkupText.remark)
-    #expect(department.notices("1") == ["Text not shown", "Document not stored"] && warnings.count == 1)
+    #expect(department.storedReport("1")?.findingsText?.contains("A tear.") == true)
+    #expect(warnings.count == 1 && warnings[0].contains("HTML and RTF"))
   }
 
   @Test(arguments: ["<5 mm nodule.", "<p value> unknown", "{left} A tear."])

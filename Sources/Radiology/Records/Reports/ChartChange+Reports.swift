@@ -77,9 +77,11 @@ extension ChartChange {
     var files = try enclosures(in: segments)
     var marks = files.marks
     for markup in MarkupText.all(in: segments) {
-      warn("\(markup.segments[0][5].place): HTML and RTF are not shown as the report's text; send plain text")
-      marks.merge(markup.marks(isFiled: bucket != nil)) { $1 }
-      if bucket != nil { files.append(markup.enclosure) }
+      warn("\(markup.segments[0][5].place): HTML and RTF are not turned into text; send plain text")
+      // Without a document store, the markup is the only copy of the text.
+      guard bucket != nil else { continue }
+      marks.merge(markup.marks) { $1 }
+      files.append(markup.enclosure)
     }
     return (files, marks)
   }

@@ -1,6 +1,6 @@
 internal import HL7
 
-/// A text in HTML or RTF. Readers must not get its markup, so it is kept as a document.
+/// A text in HTML or RTF. With a document store it becomes an attachment, so that no PDF prints its markup.
 struct MarkupText {
   /// Follows the mark of its document.
   static let remark = " It is in HTML or RTF."
@@ -37,10 +37,9 @@ struct MarkupText {
   }
 
   /// What the report says in the place of each OBX, by its occurrence.
-  func marks(isFiled: Bool) -> [Int: String] {
+  var marks: [Int: String] {
     var marks = Dictionary(uniqueKeysWithValues: segments.map { ($0.occurrence, "") })
-    let mark = isFiled ? DocumentFile.mark(enclosure.file.sha256) : Observation.absentDocument.text
-    marks[segments[0].occurrence] = mark + Self.remark
+    marks[segments[0].occurrence] = DocumentFile.mark(enclosure.file.sha256) + Self.remark
     return marks
   }
 
