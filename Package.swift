@@ -277,15 +277,15 @@ let package = Package(
       with: unoptimised),
     target("Radiology/HL7", uses: ["Bytes", "Dates", "Encodings", "TimeZones"]),
     target(
-      "Radiology/Records",
-      uses: [
-        "Bytes", "Client", "Digests", "Environment", "HL7", "Items", "OS", "ObjectStores", "Streams", "Tables",
-        "TimeZones", logging,
-      ]),
-    target(
       "Radiology/ImageKit",
       uses: [
         "Bytes", "Client", "Dates", "Digests", "DocumentKit", "Items", "OS", "ServiceKit", "Settings", "TimeZones",
+      ]),
+    target(
+      "Radiology/Records",
+      uses: [
+        "Bytes", "Client", "Digests", "Environment", "HL7", "ImageKit", "Items", "OS", "ObjectStores", "Streams",
+        "Tables", "TimeZones", logging,
       ]),
     target(
       "Radiology/DepartmentKit", uses: ["Cache", "ImageKit", "OS", "ServiceKit", "Settings", "TimeZones"],

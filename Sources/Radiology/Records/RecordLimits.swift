@@ -30,6 +30,12 @@ enum RecordLimits {
   /// A step that begins so long after its order was completed is another examination.
   static let furtherStepDelayMsMax = 86_400_000
   static let warningsMax: Int = 10
+  /// The open doubts that an order or a profile lists. Further ones of a listed kind are only on the list of all.
+  static let linkedDoubtsMax = 100
+  /// In hexadecimal digits. People type these ids.
+  static let doubtIDLength = 12
+  /// The open orders that a new allergy marks one by one. If there are more, it marks their patient.
+  static let markedOrdersMax = 10
   /// An item has 400 KB at most.
   static let keptBytesMax: Int = 380_000
   static let reportBytesMax: Int = 300_000

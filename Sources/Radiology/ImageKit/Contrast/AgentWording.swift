@@ -1,5 +1,5 @@
 /// What the free text in ContrastBolusAgent amounts to. Staff type it at the scanner.
-enum AgentWording {
+package enum AgentWording {
   case blank
   /// "NONE", "w/o contrast".
   case denial
@@ -24,7 +24,9 @@ enum AgentWording {
       + "IMERON XENETIX NIOPAM SOLUTRAST ACCUPAQUE OXILAN CONRAY HEXABRIX TELEBRIX GASTRO UROGRAFIN CYSTO LIPIODOL READI "
       + "DOTA CLARISCAN MAGNEVIST MULTIHANCE PROHANCE PRIMOVIST EOVIST ELUCIREM VUEWAY SONO LUMASON DEFINITY")
 
-  static func namesKnownAgent(_ text: String) -> Bool { words(text).contains { stems.contains(where: $0.hasPrefix) } }
+  package static func namesKnownAgent(_ text: String) -> Bool {
+    words(text).contains { stems.contains(where: $0.hasPrefix) }
+  }
 
   init(_ text: String?) {
     let all = Self.words(
@@ -43,7 +45,7 @@ enum AgentWording {
   }
 
   /// In capitals. "N/A" and "i.v." are one word, and "80ml" is two.
-  static func words(_ text: String) -> [String] {
+  package static func words(_ text: String) -> [String] {
     var words = [""]
     for character in text.uppercased() {
       let followsDigit = words[words.count - 1].last?.isNumber ?? false

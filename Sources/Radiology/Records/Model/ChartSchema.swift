@@ -9,6 +9,7 @@ package enum ChartKind: String, Sendable, CaseIterable {
   case version = "VERSION"
   case document = "DOCUMENT"
   case charge = "BILLING"
+  case doubt = "DOUBT"
 
   package var sortPrefix: String { "\(rawValue)#" }
 }

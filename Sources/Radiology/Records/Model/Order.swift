@@ -50,8 +50,14 @@ package struct OrderSchema: ChartSchema, StatusSchema, PeriodSchema, Examination
   package let resultCancelledAt = TextAttribute("resultCancelledAt")
   /// When it came from another patient's chart.
   package let reassignedAt = TextAttribute("reassignedAt")
-  /// When Gantry last credited one of its charges.
-  package let creditedAt = TextAttribute("creditedAt")
+  /// Only in a *closed copy*: the id of the order that has moved to another patient. The copy keeps this patient's entries.
+  package let closedCopyOf = TextAttribute("closedCopyOf")
+  /// Counts the changes of its bill. So two writers of one bill exclude each other.
+  let billChanges = Attribute<Int>("billChanges")
+  /// The FT1 segments that it has taken, each with the entry that stands for it.
+  let postings = Attribute<[PostingLink]>("postings")
+  /// Its price was for another procedure.
+  let isPriceOutdated = Attribute<Bool>("isPriceOutdated")
   /// The credited charges that are billed again if it is completed again.
   package let creditedCharges = Attribute<[CreditedCharge]>("creditedCharges")
   /// The id of the examination's own charge, if the first one was credited.

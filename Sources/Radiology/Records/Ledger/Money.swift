@@ -1,0 +1,58 @@
+internal import Items
+internal import OS
+
+/// An amount in the ledger's one currency. It fits the mirror's DECIMAL(10, 2).
+package struct Money: Hashable, Sendable, CustomStringConvertible {
+  private static let wholeDigitsMax = 8
+  private static let centsMax = 9_999_999_999
+
+  let cents: Int
+
+  init?(cents: Int) {
+    guard abs(cents) <= Self.centsMax else { return nil }
+    self.cents = cents
+  }
+
+  /// Reads `120.50`, without a sign.
+  init?(_ text: some StringProtocol) {
+    let whole = text.prefix { $0 != "." }
+    let fraction = text.dropFirst(whole.count + 1)
+    guard text.contains(where: \.isNumber), "\(whole)\(fraction)".allSatisfy(\.isNumber),
+      whole.count <= Self.wholeDigitsMax, fraction.dropFirst(2).allSatisfy({ $0 == "0" }),
+      let cents = Int("\(whole)\("\(fraction)00".prefix(2))")
+    else { return nil }
+    self.cents = cents
+  }
+
+  /// Reads what a person has typed: `120.50` or `120,50`. `1,200` and `1.200` have two meanings, and are refused.
+  package init(typed text: String) throws {
+    let pointed = text.replacing(",", with: ".")
+    guard pointed.drop(while: { $0 != "." }).count <= ".00".count, let money = Money(pointed) else {
+      throw CommandError("an amount looks like 1200.50: no sign, no currency and no separator of thousands")
+    }
+    self = money
+  }
+
+  /// Nil if another application has written a fraction of a cent.
+  init?(_ number: Number) {
+    guard let size = Money(number.description.trimmingPrefix("-")) else { return nil }
+    self = number.isNegative ? -size : size
+  }
+
+  private init(unchecked cents: Int) { self.cents = cents }
+
+  static prefix func - (money: Money) -> Money { Money(unchecked: -money.cents) }
+
+  /// Nil unless the product is a whole number of cents.
+  func times(_ quantity: Money) -> Money? {
+    let (product, overflows) = cents.multipliedReportingOverflow(by: quantity.cents)
+    return overflows || product % 100 != 0 ? nil : Money(cents: product / 100)
+  }
+
+  var number: Number? { try? Number(parsing: Array("\(cents)E-2".utf8)) }
+
+  /// `120.50`.
+  package var description: String {
+    "\(cents < 0 ? "-" : "")\(abs(cents) / 100).\(String(100 + abs(cents) % 100).dropFirst())"
+  }
+}
