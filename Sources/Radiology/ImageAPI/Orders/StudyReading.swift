@@ -79,7 +79,7 @@ final class StudyReading {
     }
     var facts: StoredStudy.Facts = [:]
     for (id, event) in found.doseItems { facts["DOSE#\(id)"] = event }
-    facts["CONTRAST"] = found.contrastItem
+    facts[StoredStudy.contrastSort] = found.contrastItem
     knownFacts = (version, facts)
     return facts
   }

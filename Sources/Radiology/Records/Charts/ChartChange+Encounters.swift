@@ -24,10 +24,15 @@ extension ChartChange {
     guard let id = try await encounterID(number, of: patient) else { return nil }
     let encounter = try await entity(Encounter.self, id, of: patient.patientID)
     let isNew = encounter.encounterId == nil
-    let ms = type == "ADT" ? time.ms : 0
-    try copyVisit(visit, to: encounter, asOf: ms)
+    let stamp = stamp(type == "ADT" ? .statement : .copy)
+    try VisitDetails(visit, in: self).write(to: encounter, by: stamp)
+    if encounter.wasOverruledAgainstClocks(in: \.ambulatoryStatus, by: stamp), encounter.asRead?.namesPregnancy == true
+    {
+      let warning = "PV1-15: the pregnancy is taken back, although a message with a later time reported it"
+      doubt(.disputedPregnancy, of: patient, warning, recurs: true)
+    }
     guard isNew || type == "ADT" else { return id }
-    if (isNew && event != "A05") || isAdmission { patient.set(\.lastEncounterId, id, asOf: ms) }
+    if (isNew && event != "A05") || isAdmission { patient.set(\.lastEncounterId, id, by: stamp) }
     if isNew {
       encounter.encounterId = id
       encounter.visitNumber = number[1].text
@@ -39,11 +44,11 @@ extension ChartChange {
       encounter.startedAt = min(encounter.startedAt ?? time.iso, time.iso)
     }
     let implied = ["A06": "INPATIENT", "A07": "OUTPATIENT"][event]
-    encounter.set(\.department, visit[2].isEmpty ? implied : word(visit[2][1], Self.patientClasses) ?? "", asOf: ms)
-    encounter.set(\.attendingPhysician, try physician(visit[7]), asOf: ms)
-    if event != "A05" { encounter.set(\.startedAt, try timeChange(visit[44]), asOf: ms) }
-    encounter.set(\.endedAt, try timeChange(visit[45]), asOf: ms)
-    move(encounter, to: visit[3], asOf: ms)
+    encounter.set(\.department, visit[2].isEmpty ? implied : word(visit[2][1], Self.patientClasses) ?? "", by: stamp)
+    encounter.set(\.attendingPhysician, try physician(visit[7]), by: stamp)
+    if event != "A05" { encounter.set(\.startedAt, try timeChange(visit[44]), by: stamp) }
+    encounter.set(\.endedAt, try timeChange(visit[45]), by: stamp)
+    move(encounter, to: visit[3], by: stamp)
     updateStatus(of: encounter)
     if encounter.encounterStatus != .planned, patient.plannedEncounterId == id { patient.plannedEncounterId = nil }
     if implied != nil { try await finishVisit(group["MRG"][5].or(group["MRG"][3]), before: id, of: patient) }
@@ -70,19 +75,20 @@ extension ChartChange {
     if event == "A05" { return patient.plannedEncounterId ?? "e-\(envelope.id)" }
     if let last = patient.lastEncounterId {
       let encounter = try await set.item(Encounter.self, last, of: patient.patientID)
-      let isOver = encounter.encounterStatus != .open && time.ms > encounter.timeMs(of: \.encounterStatus)
+      let isOver =
+        encounter.encounterStatus != .open && time.ms > encounter.timeMs(of: \.encounterStatus, by: envelope.sender)
       if !isOver || (type == "ADT" && !isAdmission) { return last }
     }
     if isAdmission, let planned = patient.plannedEncounterId { return planned }
     return type == "ADT" && event != "A08" ? "e-\(envelope.id)" : nil
   }
 
-  private func move(_ encounter: Encounter, to place: HL7Value, asOf ms: Int) {
+  private func move(_ encounter: Encounter, to place: HL7Value, by stamp: Stamp) {
     let parts = [place[1, 1], place[2, 1], place[3, 1]].compactMap(\.text)
     var location = place.isEmpty ? nil : parts.joined(separator: " ")
-    if event == "A02" { encounter.set(\.priorLocation, encounter.location, asOf: ms) }
+    if event == "A02" { encounter.set(\.priorLocation, encounter.location, by: stamp) }
     if event == "A12" { location = location ?? encounter.priorLocation }
-    encounter.set(\.location, location, asOf: ms)
+    encounter.set(\.location, location, by: stamp)
   }
 
   private func updateStatus(of encounter: Encounter) {
@@ -93,15 +99,15 @@ extension ChartChange {
       if encounter.text(\.encounterStatus) == nil { encounter.encounterStatus = event == "A05" ? .planned : .open }
       return
     }
-    let setMs = encounter.timeMs(of: \.encounterStatus)
+    let setMs = encounter.timeMs(of: \.encounterStatus, by: envelope.sender)
     if event == "A13", time.ms < setMs, let ended = encounter.endedAt, ended < time.iso {
       // This cancels the first of two discharges.
-      encounter.set(\.endedAt, present == .finished ? HL7Time(ms: setMs).iso : "", asOf: time.ms)
+      encounter.set(\.endedAt, present == .finished ? HL7Time(ms: setMs).iso : "", by: stamp(.statement))
     }
     let reopens = isAdmission && (present == .finished || (present == .cancelled && time.ms == setMs))
     guard time.ms >= setMs, !reopens else { return warn("PV1: the message is late; the encounter keeps its status") }
     setStatus(\.encounterStatus, of: encounter, to: wanted, at: time)
-    if wanted == .open { encounter.set(\.endedAt, "", asOf: time.ms) }
+    if wanted == .open { encounter.set(\.endedAt, "", by: stamp(.statement)) }
     if wanted == .finished { encounter.endedAt = encounter.endedAt ?? time.iso }
   }
 }

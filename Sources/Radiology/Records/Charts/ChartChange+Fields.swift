@@ -15,21 +15,27 @@ extension ChartChange {
 
   func timeChange(_ value: HL7Value) throws -> String? { value.isNull ? "" : try moment(value)?.iso }
 
-  /// Copies texts to the attributes that they are listed under.
-  func copy<Schema>(
-    _ fields: KeyValuePairs<Entity<Schema>.TextField, HL7Value>, to entity: Entity<Schema>, asOf ms: Int
-  )
-    throws
-  {
-    for (field, value) in fields { try store(value.change, from: value, as: field, in: entity, asOf: ms) }
+  /// By the site's calendar, or else the sender's.
+  func day(_ value: HL7Value) throws -> String? {
+    try moment(value)?.day(in: rules.siteZone ?? rules.zone ?? HL7Zone(offsetOf: value[1, 1].text ?? "") ?? zone)
   }
 
-  func store<Schema>(
-    _ change: String?, from origin: HL7Value, as field: Entity<Schema>.TextField, in entity: Entity<Schema>,
-    asOf ms: Int
+  /// The day of a value that has no time. A reader in another zone must see that same day.
+  func bareDay(_ value: HL7Value) throws -> String? {
+    value[1, 1].text?.prefix(while: \.isNumber).count == 8 ? try day(value) : nil
+  }
+
+  /// Copies texts to the attributes that they are listed under.
+  func copy<Schema>(
+    _ fields: KeyValuePairs<Entity<Schema>.TextField, HL7Value>, to entity: Entity<Schema>, by stamp: Stamp
   ) throws {
-    let lengthMax = RecordLimits.lengthMax(of: Schema()[keyPath: field])
-    entity.set(field, try bounded(change, lengthMax, origin), asOf: ms)
+    for (field, value) in fields { entity.set(field, try bounded(value.change, as: field, from: value), by: stamp) }
+  }
+
+  func bounded<Schema: ItemSchema>(_ text: String?, as field: KeyPath<Schema, TextAttribute>, from origin: HL7Value)
+    throws -> String?
+  {
+    try bounded(text, RecordLimits.lengthMax(of: Schema()[keyPath: field]), origin)
   }
 
   func bounded(_ text: String?, _ lengthMax: Int, _ origin: HL7Value) throws -> String? {

@@ -21,13 +21,11 @@ extension ChartChange {
     try refuseSyntheticChange(of: patient)
     patient.messageCount &+= 1
     let before = Person(patient)
-    doubtsPatient = false
+    otherPerson = nil
     if prior == nil, let match, search.isOutdated(for: match) {
       warn("PID-3: the number was merged or changed; the patient's details are unchanged")
     } else {
-      if !["A08", "A31", "A40", "A47"].contains(event) { doubt(person.likeness(to: patient)) }
-      // Orders and reports carry copies that may be stale. They never overrule the registration.
-      try copyDemographics(group, name, to: patient, asOf: type == "ADT" ? time.ms : 0)
+      try updateDemographics(group, name, of: person, in: patient)
     }
     for known in [before, person] { known.note(in: patient) }
     if type == "ADT", patient.registeredBy == nil { patient.registeredBy = envelope.facility }
@@ -45,10 +43,47 @@ extension ChartChange {
     }
   }
 
-  private func doubt(_ likeness: Person.Likeness) {
-    doubtsPatient = rules.decision == nil && (likeness.born == false || likeness.given == false)
+  private func updateDemographics(_ group: HL7Message, _ name: HL7Value, of person: Person, in patient: Patient) throws
+  {
+    let isCorrection = event == "A08" || event == "A31"
+    let sex = Self.genders[group["PID"][8][1].text?.uppercased() ?? ""]
+    let before = Self.describe(patient)
+    if !isCorrection, event != "A40", event != "A47", isAnother(person, sex: sex, than: patient), rules.decision == nil
+    {
+      let sent = [name[1, 1].text, name[2].text, person.born, sex].compactMap(\.self).joined(separator: ", ")
+      otherPerson = "the message has \(sent)"
+    }
+    guard type == "ADT" else {
+      // Orders and reports carry copies that may be stale. They never overrule the registration, and a twin's fill in nothing.
+      if otherPerson == nil { try copyDemographics(group, name, to: patient, by: stamp(.copy)) }
+      return
+    }
+    let stamp = stamp(isCorrection ? .correction : patient.isNew ? .opening : .statement)
+    try copyDemographics(group, name, to: patient, by: stamp)
+    let personal: [Patient.TextField] = [\.lastName, \.firstName, \.dateOfBirth, \.gender]
+    if let otherPerson {
+      doubt(.otherPerson, of: patient, nil, detail: "\(otherPerson); the chart had \(before)")
+    } else if personal.contains(where: { patient.wasOverruledAgainstClocks(in: $0, by: stamp) }) {
+      let warning = "PID: the details are applied, although a message with a later time had others"
+      doubt(.disputedIdentity, of: patient, warning, detail: "the chart had \(before)", recurs: true)
+    } else if person.likeness(to: patient).differences > 0 || sex ?? patient.gender != patient.gender {
+      warn("PID: the message is late; what a later one said stays")
+    }
+  }
+
+  private static func describe(_ patient: Patient) -> String {
+    [patient.lastName, patient.firstName, patient.dateOfBirth, patient.gender].compactMap(\.self).joined(
+      separator: ", ")
+  }
+
+  /// Warns of each difference. A system that knows only ASCII may spell a name otherwise.
+  private func isAnother(_ person: Person, sex: String?, than patient: Patient) -> Bool {
+    let likeness = person.likeness(to: patient)
+    let hasOtherSex = Set([sex, patient.gender]) == ["FEMALE", "MALE"]
     if likeness.born == false { warn("PID-7: the patient had another date of birth; check the record number") }
     if likeness.given == false { warn("PID-5: the patient had another given name; check the record number") }
+    if hasOtherSex { warn("PID-8: the patient had another sex; check the record number") }
+    return likeness.born == false || hasOtherSex || (likeness.given == false && !person.spellsName(of: patient))
   }
 
   private func legalName(_ field: HL7Value) throws -> HL7Value {
@@ -63,33 +98,35 @@ extension ChartChange {
     return name
   }
 
-  private func copyDemographics(_ group: HL7Message, _ name: HL7Value, to patient: Patient, asOf ms: Int) throws {
+  private func copyDemographics(_ group: HL7Message, _ name: HL7Value, to patient: Patient, by stamp: Stamp) throws {
     let (person, insurance) = (group["PID"], group["IN1"])
     if !name.isEmpty {
       try replaceTogether(
         [\.lastName: name[1, 1], \.firstName: name[2], \.middleName: name[3], \.nameSuffix: name[4]], in: patient,
-        asOf: ms)
+        by: stamp)
     }
     let (insurer, policy) = (insurance[4][1], insurance[36].or(insurance[49][1]))
     // A policy's number does not hold for another insurer.
     if !insurance[4].isEmpty, insurer.text != patient.insuranceProvider ?? insurer.text {
-      try replaceTogether([\.insuranceProvider: insurer, \.insuranceId: policy], in: patient, asOf: ms)
+      try replaceTogether([\.insuranceProvider: insurer, \.insuranceId: policy], in: patient, by: stamp)
     } else {
-      try copy([\.insuranceProvider: insurer, \.insuranceId: policy], to: patient, asOf: ms)
+      try copy([\.insuranceProvider: insurer, \.insuranceId: policy], to: patient, by: stamp)
     }
     let born = try birthDate(person[7][1]) ?? (rulesOut(patient.dateOfBirth, person[7][1]) ? "" : nil)
-    patient.set(\.dateOfBirth, born, asOf: ms)
-    if !person[8].isEmpty { patient.set(\.gender, word(person[8][1], Self.genders) ?? "", asOf: ms) }
+    patient.set(\.dateOfBirth, born, by: stamp)
+    if !person[8].isEmpty { patient.set(\.gender, word(person[8][1], Self.genders) ?? "", by: stamp) }
     patient.require(\.firstName, \.lastName)
   }
 
   /// Sets all of these attributes or none. An empty part deletes its attribute.
-  private func replaceTogether(_ parts: KeyValuePairs<Patient.TextField, HL7Value>, in patient: Patient, asOf ms: Int)
+  private func replaceTogether(
+    _ parts: KeyValuePairs<Patient.TextField, HL7Value>, in patient: Patient, by stamp: Stamp
+  )
     throws
   {
-    guard parts.allSatisfy({ ms >= patient.timeMs(of: $0.key) }) else { return }
-    for (field, _) in parts { patient.set(field, "", asOf: ms) }
-    try copy(parts, to: patient, asOf: ms)
+    guard !parts.contains(where: { patient.isLate(stamp, for: $0.key) }) else { return }
+    for (field, _) in parts { patient.set(field, "", by: stamp) }
+    try copy(parts, to: patient, by: stamp)
   }
 
   /// The day as it is written, in no time zone. A year or a month alone is not made into a day.

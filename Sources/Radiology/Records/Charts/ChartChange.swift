@@ -18,6 +18,16 @@ final class ChartChange {
   /// Older versions merge patients with these. They are read as A40.
   private static let olderMerges = ["A18", "A34"]
 
+  /// These events concern the person. Their PV1 is a filler.
+  private static let personEvents = ["A28", "A31", "A40", "A45", "A47", "A60"]
+
+  private struct PatientDoubt {
+    let patient: Patient
+    let kind: DoubtKind
+    let detail: String?
+    let cause: String
+  }
+
   let envelope: MessageEnvelope
   let rules: SenderRules
   let set: WorkingSet
@@ -31,12 +41,14 @@ final class ChartChange {
   let type: String
   let event: String
   let zone: HL7Zone
-  /// When the sender recorded the event. It decides which of two messages is the later one.
+  /// When the sender recorded the event. It decides which of that sender's messages is the later one.
   private(set) var time: HL7Time = .now
   private(set) var warnings: [String] = []
+  /// They open at the end of the present PID's segments.
+  private var patientDoubts: [PatientDoubt] = []
   var merges: [PatientMerge] = []
-  /// The present PID has another given name or date of birth than its patient, as a twin's would.
-  var doubtsPatient = false
+  /// Describes the present PID if it has another given name, date of birth or sex than its patient, as a twin's would.
+  var otherPerson: String?
   /// The PV1 that follows the present PID.
   private(set) var presentVisit: HL7Segment?
 
@@ -89,26 +101,52 @@ final class ChartChange {
     }
     try readTime()
     try await checkCurrencies()
-    for group: HL7Message in try message.groups(of: "PID") {
-      presentVisit = group["PV1"]
-      let patient = try await updatePatient(group)
-      let rest = try await fileForms(group, of: patient)
-      // These events concern the person. Their PV1 is a filler.
-      var encounter: String?
-      if !["A28", "A31", "A40", "A45", "A47", "A60"].contains(event) {
-        encounter = try await updateEncounter(group, of: patient)
-        if type != "ADT", let rest { try await updateOrders(rest, of: patient, in: encounter) }
-      }
-      if event == "A45" { try await VisitMove(patient: patient, change: self).apply(group) }
-      try await ClinicalChange(change: self, patient: patient).record(group, besideForms: rest, in: encounter)
-      if type == "ADT", event != "A45", encounter == nil { UnstoredContent.flagPregnancy(group, in: patient, by: self) }
-      let measures = BodyMeasure.record(group, in: patient, by: self)
-      UnstoredContent.flag((type == "ADT" ? rest ?? group : group).removing(measures), in: patient, by: self)
-      if patient.dateOfBirth == nil { warn("PID-7: the SQL mirror lacks this patient until a date of birth comes") }
-    }
+    for group in try message.groups(of: "PID") { try await apply(group) }
+    announceDoubts()
     try await StudyWaits.wake(in: set, by: envelope.id)
     set.stampChanges()
   }
+
+  /// - Parameter group: all segments about one patient.
+  private func apply(_ group: HL7Message) async throws {
+    presentVisit = group["PV1"]
+    let earlierMerges = merges.count
+    let patient = try await updatePatient(group)
+    let rest = try await fileForms(group, of: patient)
+    let encounter = Self.personEvents.contains(event) ? nil : try await updateEncounter(group, of: patient)
+    if type != "ADT", let rest { try await updateOrders(rest, of: patient, in: encounter) }
+    if event == "A45" { try await VisitMove(patient: patient, change: self).apply(group) }
+    try await ClinicalChange(change: self, patient: patient).record(group, besideForms: rest, in: encounter)
+    try await ContrastAllergy(of: patient, in: set).reviewChart(with: merges[earlierMerges...].map(\.old))
+    if type == "ADT", event != "A45", encounter == nil { UnstoredContent.flagPregnancy(group, in: patient, by: self) }
+    let measures = BodyMeasure.record(group, in: patient, by: self)
+    UnstoredContent.flag((type == "ADT" ? rest ?? group : group).removing(measures), in: patient, by: self)
+    if patient.dateOfBirth == nil { warn("PID-7: the SQL mirror lacks this patient until a date of birth comes") }
+    for doubt in exchange(&patientDoubts, with: []) {
+      try await set.doubts(of: doubt.patient).raise(doubt.kind, detail: doubt.detail, cause: doubt.cause)
+    }
+  }
+
+  /// Warns the sender, and holds the matter for a person. The warning quotes no value; the detail may.
+  ///
+  /// - Parameter recurs: whether a further message opens it again after a person has settled it.
+  func doubt(_ kind: DoubtKind, of patient: Patient, _ warning: String?, detail: String? = nil, recurs: Bool = false) {
+    if let warning { warn(warning) }
+    let isOpen = detail == nil && patient.doubtKinds.contains(kind)
+    if isOpen || patientDoubts.contains(where: { $0.kind == kind && $0.patient == patient }) { return }
+    let cause = "\(recurs ? envelope.id : envelope.sender) \(detail ?? "")"
+    patientDoubts.append(PatientDoubt(patient: patient, kind: kind, detail: detail, cause: cause))
+  }
+
+  /// Each new doubt names its message. A sender that got no other warning learns of it.
+  private func announceDoubts() {
+    let opened = set.openedDoubts
+    for doubt in opened { envelope.describe(in: doubt, as: ChartKind.doubt.rawValue) }
+    guard warnings.isEmpty else { return }
+    for kind in opened.compactMap(\.doubtKind) { warn("held for a person: \(kind.title.lowercased())") }
+  }
+
+  func stamp(_ weight: Stamp.Weight) -> Stamp { Stamp(sender: envelope.sender, ms: time.ms, weight: weight) }
 
   private func readTime() throws {
     // Some senders write only the day into EVN-2.
@@ -127,6 +165,7 @@ final class ChartChange {
     time = stated
   }
 
+  /// For a part of the message that a written rule has dealt with. What needs a person is a ``Doubt``.
   func warn(_ warning: String) {
     if warnings.count < RecordLimits.warningsMax, !warnings.contains(warning) { warnings.append(warning) }
   }
@@ -149,6 +188,6 @@ final class ChartChange {
           \.event: "\(type)^\(event)",
         ]))
     }
-    entity.set(field, to: status, asOf: max(time.ms, entity.timeMs(of: field)))
+    entity.force(field, to: status, by: stamp(.statement))
   }
 }

@@ -20,7 +20,8 @@ enum UnstoredContent {
   /// Nearly every message has some of the others, so warnings of them would hide those that matter.
   static func flag(_ group: HL7Message, in patient: Patient, by change: ChartChange) {
     if change.type != "DFT", group.segments.contains(where: { $0.name == "FT1" && !$0[11].or($0[12]).isEmpty }) {
-      change.warn("FT1: the charge is not billed; send it in a DFT message")
+      change.doubt(
+        .unbilledCharge, of: patient, "FT1: the charge is not billed; send it in a DFT message", recurs: true)
       add("charges", to: patient)
     }
     for (field, subject) in contacts where isFilled(group["PID"][field]) { add(subject, to: patient) }
@@ -39,7 +40,8 @@ enum UnstoredContent {
   /// For a message without a visit. In the profile, a pregnancy would outlast its end.
   static func flagPregnancy(_ group: HL7Message, in patient: Patient, by change: ChartChange) {
     guard group["PV1"][15].repetitions.contains(where: { $0[1].text == Precautions.pregnancyCode }) else { return }
-    change.warn("PV1-15: the pregnancy is not stored; send it with a visit or an order")
+    let warning = "PV1-15: the pregnancy is not stored; send it with a visit or an order"
+    change.doubt(.disputedPregnancy, of: patient, warning, recurs: true)
     add("pregnancy", to: patient)
   }
 

@@ -24,7 +24,7 @@ struct BodyMeasure {
   /// Returns the segments that it has stored. A report's "weight" may be that of a fetus or an organ.
   static func record(_ group: HL7Message, in patient: Patient, by change: ChartChange) -> [HL7Segment] {
     let bringsResult = ["ORU", "MDM", "DFT"].contains(change.type) || group["ORC"][1].text == "RE"
-    let mayBeOfTwin = change.doubtsPatient && change.type != "ADT"
+    let mayBeOfTwin = change.otherPerson != nil && change.type != "ADT"
     if bringsResult || mayBeOfTwin { return [] }
     var stored: [HL7Segment] = []
     for segment in group.segments where segment.name == "OBX" && !segment[5].isEmpty {
@@ -32,7 +32,9 @@ struct BodyMeasure {
       if measure.store(segment, in: patient, by: change) {
         stored.append(segment)
       } else {
-        change.warn("\(segment[5].place): the worklist lacks this weight or height; check its number and unit")
+        let warning = "\(segment[5].place): the worklist lacks this weight or height; check its number and unit"
+        let sent = [segment[3][2].or(segment[3][1]), segment[5], segment[6][1]].compactMap(\.text)
+        change.doubt(.unreadableMeasure, of: patient, warning, detail: sent.joined(separator: " "))
       }
     }
     return stored
@@ -52,10 +54,14 @@ struct BodyMeasure {
     let value = value(of: segment)
     let isWithdrawn = ["D", "W"].contains(segment[11].text)
     if segment[5].isNull || (isWithdrawn && value == patient[field]) {
-      patient.set(field, "", asOf: change.time.ms)
+      patient.set(field, "", by: change.stamp(.statement))
+    } else if !isWithdrawn, let measured = try? change.moment(segment[14]) {
+      // A sender may repeat a measurement that is months old.
+      let stamp = Stamp(sender: change.envelope.sender, ms: min(measured.ms, change.time.ms), weight: .statement)
+      let isOld = patient.timeMs(of: field) - stamp.ms > RecordLimits.futureMsMax
+      if !isOld { patient.set(field, value, by: stamp) }
     } else if !isWithdrawn {
-      let measured = (try? change.moment(segment[14])) ?? change.time
-      patient.set(field, value, asOf: min(measured.ms, change.time.ms))
+      patient.set(field, value, by: change.stamp(.statement))
     }
     return value != nil || segment[5].isNull
   }

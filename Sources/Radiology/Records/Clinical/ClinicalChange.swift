@@ -42,16 +42,17 @@ struct ClinicalChange {
     let before = patient.deathEntry
     patient.deathEntry = DeathRules.entry(of: before, mergedWith: old.deathEntry)
     if before?.state != .deceased, patient.deathEntry?.state == .deceased {
-      change.warn("MRG-1: the merged patient is deceased, and so the survivor is")
+      change.doubt(.disputedDeath, of: patient, "MRG-1: the merged patient is deceased, and so the survivor is")
     }
   }
 
   /// For a patient who loses a visit or an order. Only a person can tell whose allergies came with it.
-  func warnOfMove() {
+  func doubtMove(to target: Patient) {
     guard patient.allergies.contains(where: { $0.status == .active }) || patient.deathEntry?.state == .deceased else {
       return
     }
-    change.warn("PID-3: allergies and a death do not move; check those of the other patient")
+    let warning = "PID-3: allergies and a death do not move; check those of the other patient"
+    for each in [patient, target] { change.doubt(.allergiesAfterMove, of: each, warning, recurs: true) }
   }
 
   /// - Parameter isWholeList: the segments replace what their sender listed before.
@@ -90,7 +91,8 @@ struct ClinicalChange {
   }
 
   private func flag(_ subject: ClinicalSubject, in place: String) {
-    change.warn("\(place): some \(subject.rawValue) are not stored in full; the chart says so")
+    let warning = "\(place): some \(subject.rawValue) are not stored in full; the chart says so"
+    change.doubt(.incompleteList, of: patient, warning, recurs: true)
     UnstoredContent.add(subject.rawValue, to: patient)
   }
 }

@@ -9,7 +9,8 @@ struct DeathChange {
 
   func record(_ person: HL7Segment) throws {
     guard let stated = statement(person) else { return }
-    let wasDeceased = patient.deathEntry?.state == .deceased
+    let known = patient.deathEntry
+    let wasDeceased = known?.state == .deceased
     if try stated.state == .deceased || !wasDeceased || !isFromBeforeMerge(person) {
       patient.deathEntry = DeathRules(registrar: patient.registeredBy).entry(patient.deathEntry, after: stated)
     }
@@ -17,13 +18,17 @@ struct DeathChange {
     if stated.state == .deceased, isDeceased {
       UnstoredContent.remove("death", from: patient)
     } else if stated.state == .deceased {
-      change.warn("PID-30: the death is not stored; an ADT message says that the patient is alive")
+      doubt("PID-30: the death is not stored; an ADT message says that the patient is alive")
     } else if isDeceased {
-      change.warn("PID-30: the patient stays deceased; the death's sender can take it back with an A08")
+      doubt("PID-30: the patient stays deceased; the death's sender can take it back with an A08")
+    } else if wasDeceased, known?.source != stated.source, known?.at ?? "" > stated.at ?? "" {
+      doubt("PID-30: the patient's death is taken back, although it was reported with a later time")
     } else if wasDeceased {
       change.warn("PID-30: the patient's death is taken back")
     }
   }
+
+  private func doubt(_ warning: String) { change.doubt(.disputedDeath, of: patient, warning) }
 
   /// The PID of a merge describes the survivor as it was before, and one with a retired number describes the duplicate.
   private func isFromBeforeMerge(_ person: HL7Segment) throws -> Bool {
@@ -41,7 +46,7 @@ struct DeathChange {
     let isOdd = time == nil && field[1, 1].text?.contains { $0 != "0" } == true
     let isDeceased = answer == "YES" || (time != nil && answer != "NO")
     if !isDeceased, isOdd || time != nil {
-      change.warn("PID-29: the time is invalid or contradicts PID-30; the death is not stored, and the chart says so")
+      doubt("PID-29: the time is invalid or contradicts PID-30; the death is not stored, and the chart says so")
       UnstoredContent.add("death", to: patient)
       return nil
     }

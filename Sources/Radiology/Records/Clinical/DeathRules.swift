@@ -11,7 +11,7 @@ struct DeathRules {
     if new.state == .deceased { return death(known, after: new) }
     guard new.source != nil else { return known }
     guard let known, known.state != nil else { return new }
-    guard mayOverrule(new, known), !Self.isLater(known, than: new) else { return known }
+    guard mayOverrule(new, known), !Self.isOwnLater(known, than: new) else { return known }
     var alive = new
     if known.state != .alive { alive.status = DeathStatus.retracted.rawValue }
     return alive
@@ -33,12 +33,12 @@ struct DeathRules {
   private func death(_ known: DeathEntry?, after new: DeathEntry) -> DeathEntry? {
     var result = new
     if let known, known.state == .deceased {
-      let replaces = new.source != nil && mayOverrule(new, known) && !Self.isLater(known, than: new)
+      let replaces = new.source != nil && mayOverrule(new, known) && !Self.isOwnLater(known, than: new)
       if !replaces { result = known }
       result.diedAt = replaces ? new.diedAt ?? known.diedAt : known.diedAt ?? new.diedAt
     } else if let known {
       let isStaleCopy = new.source == nil && known.state == .retracted
-      if isStaleCopy || (Self.isLater(known, than: new) && mayOverrule(known, new)) { return known }
+      if isStaleCopy || (Self.isOwnLater(known, than: new) && mayOverrule(known, new)) { return known }
     }
     if result.diedAt == "" { result.diedAt = nil }
     return result
@@ -50,6 +50,11 @@ struct DeathRules {
 
   private func isRegistrar(_ entry: DeathEntry) -> Bool {
     registrar.map { entry.source?.hasSuffix("@\($0)") == true } ?? false
+  }
+
+  /// The clocks of different senders prove nothing.
+  private static func isOwnLater(_ one: DeathEntry, than other: DeathEntry) -> Bool {
+    one.source == other.source && isLater(one, than: other)
   }
 
   private static func isLater(_ one: DeathEntry, than other: DeathEntry) -> Bool { one.at ?? "" > other.at ?? "" }

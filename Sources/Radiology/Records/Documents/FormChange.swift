@@ -64,7 +64,7 @@ struct FormChange {
     if patient.isNew, patient.lastName == "" {
       throw number.fault(.unknownKey, "no patient has this number; check it and its authority")
     }
-    if change.doubtsPatient {
+    if change.otherPerson != nil {
       throw number.fault(.duplicateKey, "this number's patient has another name or date of birth; review it")
     }
   }

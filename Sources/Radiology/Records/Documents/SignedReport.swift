@@ -57,7 +57,7 @@ extension SignedReport {
     var states: [SignedReport] = []
     for place in stored.indices {
       // An inherited text is stored in pieces, which were never read apart.
-      if stored[place...].prefix(2).count(where: { $0.version.source == nil }) == 2 { continue }
+      if stored[place...].prefix(2).count(where: { $0.version.isInherited }) == 2 { continue }
       let then = CurrentReport(stored[...place].map(\.version))
       guard then.isSigned, then.findings ?? then.impression != nil else { continue }
       states.append(

@@ -7,7 +7,7 @@ package enum DoubtKind: String, SingleContent, CaseIterable, Sendable {
   case disputedOrder = "DISPUTED_ORDER"
   case severalSides = "SEVERAL_SIDES"
   case lostSide = "LOST_SIDE"
-  case pregnancyWithoutVisit = "PREGNANCY_WITHOUT_VISIT"
+  case disputedPregnancy = "PREGNANCY"
   case incompleteList = "INCOMPLETE_LIST"
   case allergiesAfterMove = "ALLERGIES_AFTER_MOVE"
   case disputedDeath = "DISPUTED_DEATH"
@@ -45,7 +45,7 @@ package enum DoubtKind: String, SingleContent, CaseIterable, Sendable {
   package var concern: Concern {
     switch self {
     case .otherPerson, .disputedIdentity: .identity
-    case .contrastAllergy, .disputedOrder, .severalSides, .lostSide, .pregnancyWithoutVisit, .incompleteList,
+    case .contrastAllergy, .disputedOrder, .severalSides, .lostSide, .disputedPregnancy, .incompleteList,
       .allergiesAfterMove, .disputedDeath, .unreadableMeasure, .unknownPriority, .unknownModality, .withoutImages:
       .care
     case .disputedReport, .unreadableReport, .unsharedText, .otherProcedure, .reportOfCancelledOrder: .report
@@ -67,7 +67,8 @@ package enum DoubtKind: String, SingleContent, CaseIterable, Sendable {
     case .disputedOrder: "Check the order. A message that may be outdated has changed it."
     case .severalSides: "Check the side. The order names different ones."
     case .lostSide: "Side missing. The order had one before its procedure changed."
-    case .pregnancyWithoutVisit: "Ask about pregnancy. A message reported one without a visit or an order."
+    case .disputedPregnancy:
+      "Ask about pregnancy. A message reported one, but the visit and its orders may not show it."
     case .incompleteList: "Allergies or diagnoses missing. A message had some that could not be stored."
     case .allergiesAfterMove:
       "Check allergies. An examination moved between two patients, but allergies and a death did not."

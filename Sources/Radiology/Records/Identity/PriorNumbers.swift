@@ -105,11 +105,11 @@ struct PriorNumbers {
       return change.warn("MRG-1: both numbers lead to one patient already")
     }
     guard valid.includes(old) || valid.sharesAuthority(with: new) else { return }
-    guard change.time.ms >= patient.timeMs(of: \.recordNumber) else {
+    guard !patient.isLate(change.stamp(.statement), for: \.recordNumber) else {
       return change.warn("MRG-1: the message is late; the patient keeps the later number")
     }
     try await change.assignRecordNumber(new, to: patient)
-    patient.set(\.recordNumber, new.number, asOf: change.time.ms)
+    patient.set(\.recordNumber, new.number, by: change.stamp(.statement))
   }
 
   /// Records a merge. ``PatientMerge`` moves the items afterwards.
@@ -131,6 +131,8 @@ struct PriorNumbers {
     Person(old).note(in: survivor)
     survivor.lastEncounterId = survivor.lastEncounterId ?? old.lastEncounterId
     survivor.identifiers += old.identifiers
+    survivor.openDoubts += old.openDoubts
+    old.openDoubts = []
     let link = PatientLink([\.patientId: old.patientID])
     survivor.absorbing.append(link)
     survivor.absorbed += old.absorbed + [link]

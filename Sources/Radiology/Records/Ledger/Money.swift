@@ -43,13 +43,14 @@ package struct Money: Hashable, Sendable, CustomStringConvertible {
 
   static prefix func - (money: Money) -> Money { Money(unchecked: -money.cents) }
 
-  /// Nil unless the product is a whole number of cents.
-  func times(_ quantity: Money) -> Money? {
+  /// Nil if the product is too large, or is no whole number of cents and may not be rounded.
+  func times(_ quantity: Money, rounding: Bool) -> Money? {
     let (product, overflows) = cents.multipliedReportingOverflow(by: quantity.cents)
-    return overflows || product % 100 != 0 ? nil : Money(cents: product / 100)
+    guard !overflows, rounding || product % 100 == 0 else { return nil }
+    return Money(cents: product / 100 + (product % 100 >= 50 ? 1 : 0))
   }
 
-  var number: Number? { try? Number(parsing: Array("\(cents)E-2".utf8)) }
+  var number: Number? { try? Number(parsing: Array(description.utf8)) }
 
   /// `120.50`.
   package var description: String {

@@ -67,7 +67,7 @@ package struct Entity<Schema: ItemSchema>: Equatable {
   /// The time of the message that last set the attribute; 0 if that message had no say over others.
   package func timeMs<Value>(of field: Field<Value>) -> Int { item.timeMs(named: Self.name(field)) }
 
-  /// Sets the attribute unless a later message has set it. Nil leaves it alone, and an empty text deletes it.
+  /// For times that are in order already, such as those of one sender. Others need a ``Stamp``.
   func set(_ field: TextField, _ change: String?, asOf ms: Int) { item.set(named: Self.name(field), change, asOf: ms) }
 
   /// Sets a word unless a later message has set it. Nil leaves it alone.

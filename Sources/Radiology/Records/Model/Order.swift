@@ -32,7 +32,7 @@ package struct OrderSchema: ChartSchema, StatusSchema, PeriodSchema, Examination
   /// The AE titles of the scanners that it is for, with backslashes between them.
   package let stationTitles = TextAttribute("stationTitles")
   package let notes = Attribute<[OrderNote]>("notes")
-  /// The amount as the sender wrote it.
+  /// Its price, as the sender or the price list has it.
   package let charge = TextAttribute("charge")
   package let scheduledDatetime = TextAttribute("scheduledDatetime")
   /// Only if the sender gave a day without a time.
@@ -59,9 +59,13 @@ package struct OrderSchema: ChartSchema, StatusSchema, PeriodSchema, Examination
   /// Its price was for another procedure.
   let isPriceOutdated = Attribute<Bool>("isPriceOutdated")
   /// The credited charges that are billed again if it is completed again.
-  package let creditedCharges = Attribute<[CreditedCharge]>("creditedCharges")
-  /// The id of the examination's own charge, if the first one was credited.
-  package let examinationCharge = TextAttribute("examinationCharge")
+  let creditedCharges = Attribute<[ChargeCopy]>("creditedCharges")
+  /// The ids of the entries for examination and contrast, unless these are the first ones.
+  let examinationCharge = TextAttribute("examinationCharge")
+  let contrastCharge = TextAttribute("contrastCharge")
+  /// What these two were last billed for. The second is a digest.
+  let billedFor = Attribute<BillBasis?>("billedFor")
+  let contrastBilledFor = TextAttribute("contrastBilledFor")
   /// When its report was last signed.
   package let reportedAt = TextAttribute("reportedAt")
   package let studies = Attribute<[StudyLink]>("studies")
@@ -83,18 +87,6 @@ extension Order {
   package static func reportID(for id: String) -> String { "r\(id.dropFirst())" }
 
   package static func chargeID(for id: String) -> String { "t\(id.dropFirst())" }
-}
-
-package typealias CreditedCharge = ListEntry<CreditedChargeSchema>
-
-package struct CreditedChargeSchema: EntrySchema {
-  package let transactionId = Charge.schema.transactionId
-  package let amount = TextAttribute("amount")
-  package let procedureCode = Charge.schema.procedureCode
-  package let serviceDate = Charge.schema.serviceDate
-  package let posting = Charge.schema.posting
-
-  package init() {}
 }
 
 package typealias StepLink = ListEntry<StepLinkSchema>

@@ -39,7 +39,10 @@ package struct VersionItemSchema: ChartSchema, StatusSchema, ReportTextSchema, S
   package let replaces = TextAttribute("replaces")
   package let revises = TextAttribute("revises")
   package let sharing = TextAttribute("sharing")
+  /// Orders the versions. It is the message's time, unless the version had to follow one with a later time.
   package let messageMs = Attribute<Int>("messageMs")
+  /// The message's time, if that differs.
+  package let sentMs = Attribute<Int>("sentMs")
   /// How to cut the texts apart again.
   package let observations = Attribute<[ObservationEntry]>("observations")
   package let signedBy = TextAttribute("signedBy")

@@ -39,10 +39,36 @@ extension ImagesSchema {
   package var lostSeries: Attribute<[SeriesEntry]> { Attribute("lostSeries") }
   /// Says which thresholds its dose exceeds.
   package var doseAlert: TextAttribute { Attribute("doseAlert") }
+  var contrastUse: Attribute<ContrastUse?> { Attribute("contrastUse") }
   /// When a person or a message gave it its order or its patient.
   package var assignedAt: TextAttribute { Attribute("assignedAt") }
   /// The orders that it serves beside its first one.
   package var furtherOrders: Attribute<[OrderLink]> { Attribute("furtherOrders") }
+}
+
+/// What a study's images say about contrast. The members are those of its item `CONTRAST`.
+typealias ContrastUse = ListEntry<ContrastUseSchema>
+
+struct ContrastUseSchema: EntrySchema {
+  let agent = TextAttribute("agent")
+  let agentCode = TextAttribute("agentCode")
+  let volumeMl = TextAttribute("volumeMl")
+  let reviewReason = TextAttribute("reviewReason")
+}
+
+extension ContrastUse {
+  init(_ fact: RecordItem) {
+    let schema = ContrastUseSchema()
+    self.init([
+      \.agent: fact.text(schema.agent), \.agentCode: fact.text(schema.agentCode),
+      \.volumeMl: fact.printed(schema.volumeMl), \.reviewReason: fact.text(schema.reviewReason),
+    ])
+  }
+
+  var summary: String {
+    [self.agent ?? self.agentCode, self.volumeMl.map { "\($0) ml" }, self.reviewReason].compactMap(\.self)
+      .joined(separator: ", ")
+  }
 }
 
 package typealias OrderLink = ListEntry<OrderLinkSchema>

@@ -47,7 +47,7 @@ extension ChartChange {
       try await list(id, of: patient, under: number)
       // An appointment's own number may have stood in. The order's real one replaces it.
       if !number.isReference {
-        order.item.set(named: number.attribute.name, number.text, asOf: type == "SIU" ? 0 : time.ms)
+        order.item.set(named: number.attribute.name, number.text, by: stamp(type == "SIU" ? .copy : .statement))
       }
     }
     return order
@@ -87,8 +87,8 @@ extension ChartChange {
     guard source != patient else { return }
     let order = try await set.item(Order.self, id, of: source.patientID)
     let report = try await set.report(of: order)
-    guard report.versionCount > 1, !report.hasText, order.studies.isEmpty, time.ms >= report.timeMs(of: \.reportStatus),
-      fits(order, numbers, fields)
+    guard report.versionCount > 1, !report.hasText, order.studies.isEmpty,
+      !report.isLate(stamp(.statement), for: \.reportStatus), fits(order, numbers, fields)
     else { return }
     // After a correction that only removed its lines, the same text would count as an outdated copy.
     if order.resultCancelledAt == nil, type == "ORU" { try await withdraw(report, asOf: time) }
@@ -172,7 +172,7 @@ extension ChartChange {
   /// Some fillers give all procedures of a request one number, and an accession number each.
   private func isFurtherProcedure(_ fields: OrderFields, beside order: Order) -> Bool {
     fields.namesAnotherProcedure(than: order.procedureCode)
-      || (fields.isNew && time.ms >= order.timeMs(of: \.accessionNumber))
+      || (fields.isNew && !order.isLate(stamp(.statement), for: \.accessionNumber))
   }
 
   /// Whether no other patient's order may have the number.

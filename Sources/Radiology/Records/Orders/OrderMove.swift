@@ -19,7 +19,7 @@ struct OrderMove {
     self.change = change
     // That excludes the other messages of this patient.
     source.messageCount &+= 1
-    ClinicalChange(change: change, patient: source).warnOfMove()
+    ClinicalChange(change: change, patient: source).doubtMove(to: target)
   }
 
   /// Moves the visit, its orders, and the other items that name it.
@@ -43,6 +43,7 @@ struct OrderMove {
 
   /// - Parameter encounter: their visit in the other chart.
   func move(_ orders: [Order], into encounter: String?) async throws {
+    let withImages = Set(orders.filter { !$0.studies.isEmpty }.map(\.id))
     for study in Set(orders.flatMap { $0.studies.compactMap { $0.studyId } }).sorted() {
       try await leaveBehind(study, ifNotAllOf: orders)
     }
@@ -55,17 +56,26 @@ struct OrderMove {
           && (ChartItem($0).orderId == id || VersionItem($0).versionOf.map(reports.map(\.id).contains) == true)
       }
       for report in reports { parts += try await latePDFs(of: report, in: chart) }
-      // No entry moves, since a payment may be recorded where the gateway cannot see it.
-      try await change.bill(of: Order(try await set.item(order.key))).creditAll()
+      try await change.bill(of: Order(try await set.item(order.key))).leaveBehind(with: source)
       set.expect((parts + [order.item]).map { RecordKey(patient: target.patientID, $0.key.sort) })
       for item in parts { try await move(item, into: encounter) }
       let moved = Order(try await move(order.item, into: encounter))
       moved.encounterId = encounter
       moved.reassignedAt = change.time.iso
       try await relist(moved)
-      if moved.orderStatus != .cancelled { try await change.bill(of: moved).billAgain() }
-      try await change.updateNotices(of: moved)
+      try await review(moved, hadImages: withImages.contains(id))
     }
+  }
+
+  /// Bill and doubts follow the order's new patient.
+  private func review(_ moved: Order, hadImages: Bool) async throws {
+    let bill = change.bill(of: moved)
+    if moved.orderStatus != .cancelled { try await bill.billAgain() }
+    try await bill.update()
+    try await bill.doubts.close(.otherPerson)
+    if hadImages, moved.studies.isEmpty, moved.orderStatus == .completed { try await bill.doubts.raise(.withoutImages) }
+    try await ContrastAllergy(of: target, in: set).review(moved)
+    try await set.updateNotices(of: moved)
   }
 
   /// One scan is of one person. A study that serves several orders stays, until the last of them moves.

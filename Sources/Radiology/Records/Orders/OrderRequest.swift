@@ -17,16 +17,36 @@ struct OrderRequest {
     "WAITLIST": .pending,
   ]
 
+  /// Why the message has the order's details.
+  enum Role {
+    case placing
+    /// It says that they have changed.
+    case change
+    /// They come with a status or an appointment.
+    case status
+    /// They come with a report or a charge, whose system may know them only in part.
+    case result
+  }
+
   /// Nil if only details change.
-  var state: OrderState?
+  private(set) var state: OrderState?
   /// The field that asks for the state.
   private(set) var field: HL7Value
   /// Nil leaves a hold as it is.
   private(set) var isHeld: Bool?
   private(set) var hasReport = false
+  private(set) var role = Role.status
+  let isAppointment: Bool
+  let cancelsOrder: Bool
+  let cancelsResult: Bool
+  private let isReplacement: Bool
 
   init(_ fields: OrderFields, type: String, event: String) throws {
     field = fields.control[1]
+    isAppointment = type == "SIU"
+    cancelsOrder = fields.cancelsOrder
+    cancelsResult = fields.request[25].text == "X"
+    isReplacement = field.text == "RP"
     let bringsResult = field.text == "RE" && fields.group.has("OBX") && ReportStatus(result: fields.result.code) != nil
     switch type {
     case "SIU":
@@ -41,6 +61,16 @@ struct OrderRequest {
     default: try readControl(fields)
     }
     if state?.timeAttribute != nil, type != "SIU" || state != .cancelled { isHeld = isHeld ?? false }
+    if fields.isNew { role = .placing }
+    if fields.changesDetails { role = .change }
+    if hasReport || type == "ORU" || type == "DFT" { role = .result }
+  }
+
+  /// Without a replacement order beside it, an RP with another procedure changes the order.
+  mutating func readLoneReplacement() {
+    guard isReplacement, !hasReport else { return }
+    state = nil
+    if role != .result { role = .change }
   }
 
   private mutating func readControl(_ fields: OrderFields) throws {

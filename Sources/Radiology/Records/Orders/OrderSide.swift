@@ -26,5 +26,11 @@ struct OrderSide {
   /// Nil leaves the stored side alone, and an empty text deletes it.
   var change: String? { words.isEmpty && !isDeleted ? nil : words.joined(separator: ", ") }
 
-  var namesSeveral: Bool { Set(words).intersection(Self.sides.values).count > 1 }
+  /// Whether a stored side has several, or another one than the procedure's name.
+  static func namesSeveral(_ stored: String?, beside procedure: String?) -> Bool {
+    let stated = Set((stored ?? "").split(separator: ", ").map(String.init)).intersection(sides.values)
+    let named = ProcedureName(code: nil, name: procedure)
+    // One code may serve both sides, as in "Knee left or right".
+    return stated.count > 1 || stated.contains { named.namesSide && !named.names(side: $0.lowercased()) }
+  }
 }

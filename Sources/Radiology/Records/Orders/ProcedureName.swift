@@ -28,7 +28,18 @@ struct ProcedureName {
   /// Two systems may have different codes for one name, or different names for one code. But they agree on the side.
   func contradicts(_ other: ProcedureName) -> Bool {
     if hasOtherCode(than: other) { return words.isEmpty || words != other.words }
-    return !namedSides.isEmpty && !other.namedSides.isEmpty && namedSides != other.namedSides
+    return namesOtherSide(than: other)
+  }
+
+  /// Whether a price for one does not hold for the other.
+  func isAnotherService(than other: ProcedureName) -> Bool { hasOtherCode(than: other) && contradicts(other) }
+
+  var namesSide: Bool { !namedSides.isEmpty }
+
+  func names(side: String) -> Bool { namedSides.contains { $0.contains(side[...]) } }
+
+  func namesOtherSide(than other: ProcedureName) -> Bool {
+    namesSide && other.namesSide && namedSides != other.namedSides
   }
 
   private var namedSides: [Set<Substring>] { Self.sides.filter { !$0.isDisjoint(with: words) } }

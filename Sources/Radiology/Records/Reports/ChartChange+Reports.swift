@@ -2,7 +2,9 @@ internal import HL7
 
 /// An order has one report. Each message adds a version, and the report's item is worked out from all of them.
 extension ChartChange {
-  func updateReport(_ fields: OrderFields, of order: Order, sharing shared: SharedText) async throws {
+  func updateReport(_ fields: OrderFields, _ details: OrderDetails, of order: Order, sharing shared: SharedText)
+    async throws
+  {
     let id = Order.reportID(for: order.orderId ?? "")
     let report = try await entity(Report.self, id, of: order.patientID)
     report.reportId = id
@@ -19,10 +21,10 @@ extension ChartChange {
     let isCorrected = !isLatest && version.isOriginal && earlier[current.latest].revises != nil
     // The procedure follows the text that counts, whatever the clocks say.
     let procedureMs = report.timeMs(of: \.reportedCode)
-    var ms = time.ms
+    var ms = version.ms
     if isLatest, version.status == .amended { ms = max(ms, procedureMs) }
     if isCorrected, procedureMs > 0 { ms = min(ms, procedureMs - 1) }
-    try noteProcedure(fields, of: report, order, isCorrection: version.status == .amended, asOf: ms)
+    try noteProcedure(fields, details, of: report, order, isCorrection: version.status == .amended, asOf: ms)
     show(current, in: report)
     report.orderId = order.orderId
     report.encounterId = order.encounterId
@@ -44,10 +46,13 @@ extension ChartChange {
     }
     // The board finds unread examinations by the lack of this.
     order.reportedAt = report.isRead ? report.amendedAt ?? report.finalizedAt : nil
+    try await reviewReport(current, of: order)
     if sharing == .withheld {
       warn("\(fields.request[4].place): another OBR's text may be meant; send it with each OBR")
     }
-    if isLatest, current.isOrderUnsure { warn("\(fields.result.field.place): only clocks put this after a correction") }
+    if isLatest, current.isOrderUnsure {
+      warn("\(fields.result.field.place): nothing proves that this text is the latest")
+    }
     if !isLatest {
       let isLate = isCorrected || time.ms <= report.timeMs(of: \.reportStatus)
       let reason = isLate ? "the message is late; the report's later texts stay" : "the signed report stays"
@@ -57,13 +62,21 @@ extension ChartChange {
     }
   }
 
+  private func reviewReport(_ current: CurrentReport, of order: Order) async throws {
+    let doubts = set.doubts(of: order)
+    let version = "\(current.latest)"
+    try await doubts.keep(.disputedReport, while: current.isOrderUnsure, cause: version)
+    try await doubts.keep(.unsharedText, while: current.mayLackSharedText, cause: version)
+    try await doubts.keep(.unreadableReport, while: current.isUnreadable, cause: version)
+  }
+
   /// Takes back all of a report's texts, as of an earlier or the present message.
   func withdraw(_ report: Report, asOf moment: HL7Time) async throws {
     let earlier = try await versions(of: report)
     let ms = max(moment.ms, earlier.map(\.ms).max() ?? 0)
     let withdrawal = ReportVersion(
-      ms: ms, status: report.reportStatus ?? .draft, at: moment.iso, scope: .report,
-      observations: [Observation(role: .addendum)], source: envelope.sender)
+      ms: ms, sentMs: ms > moment.ms ? moment.ms : nil, status: report.reportStatus ?? .draft, at: moment.iso,
+      scope: .report, observations: [Observation(role: .addendum)], source: envelope.sender)
     let current = CurrentReport(earlier + [withdrawal])
     show(current, in: report)
     report.set(\.documentNumber, "", asOf: ms)
@@ -110,6 +123,7 @@ extension ChartChange {
     var version = ReportVersion(
       ms: time.ms, status: status, at: (try moment(fields.signed) ?? time).iso, observations: content.observations,
       source: envelope.sender)
+    version.place(after: earlier)
     let reading = content.observations.first(where: \.isReading)
     if content.isSelfContained { version.scope = reading == nil && status == .amended ? .report : .unsigned }
     let isAddendum = reading?.opensAddendum ?? !content.observations[.addendum].isEmpty
@@ -120,16 +134,16 @@ extension ChartChange {
 
   /// Two examinations may share all their numbers. The report on one must not pass for that on the other.
   private func noteProcedure(
-    _ fields: OrderFields, of report: Report, _ order: Order, isCorrection: Bool, asOf ms: Int
+    _ fields: OrderFields, _ details: OrderDetails, of report: Report, _ order: Order, isCorrection: Bool, asOf ms: Int
   ) throws {
     let sent = ProcedureName(fields)
     if isCorrection, ms >= report.timeMs(of: \.reportedCode) {
       if sent.corrects(ProcedureName(report), of: ProcedureName(order)) {
-        try correctProcedure(fields, of: order)
+        details.correctProcedure(of: order, by: stamp(.correction))
         if sent.code == nil { report.set(\.reportedProcedure, fields.procedureName.text, asOf: ms) }
       } else if sent.code == order.procedureCode {
         // The report that it corrects may still be on its way, and name another procedure.
-        order.set(\.procedureCode, sent.code, asOf: time.ms)
+        order.set(\.procedureCode, sent.code, by: stamp(.statement))
       }
     }
     guard let code = sent.code else { return }
@@ -148,8 +162,8 @@ extension ChartChange {
     report.remove(\.backgroundBytes)
     if let addenda = current.parts.addenda { report.addendumBytes = addenda.utf8.count + 1 }
     if let background = current.parts.background { report.backgroundBytes = background.utf8.count + 1 }
-    let doubt = "Check the patient. A version came with another given name or date of birth."
-    var notices = (doubtsPatient || report.reportNotice?.hasPrefix(doubt) == true ? [doubt] : []) + current.notices
+    let isDoubted = report.reportNotice?.hasPrefix(EarlierReports.patientNotice) == true
+    var notices = (isDoubted ? [EarlierReports.patientNotice] : []) + current.notices
     if current.hasInheritedText, report.reportNotice?.hasSuffix(EarlierReports.notice) == true {
       notices.append(EarlierReports.notice)
     }
@@ -183,7 +197,7 @@ extension ChartChange {
     let fields = own.author.isEmpty ? source ?? own : own
     let author = Radiologist(authorOf: fields)
     let formerID = report.radiologistId
-    try copy([\.radiologistId: fields.author], to: report, asOf: 0)
+    try copy([\.radiologistId: fields.author], to: report, by: stamp(.copy))
     if let author, author.id == nil, author.name != report.radiologistName { report.radiologistId = nil }
     if author != nil || report.radiologistId != formerID { report.radiologistName = author?.name }
   }

@@ -38,7 +38,7 @@ struct CountingOrder {
     }
   }
 
-  /// Whether two senders' clocks were all that put a correction before one that had arrived earlier.
+  /// Whether a correction counts before another sender's that had arrived earlier. Only their times say so.
   var restsOnClocks: Bool {
     let revisions = places.filter { versions[$0].revises != nil }
     guard let last = revisions.last, let newest = revisions.max() else { return false }

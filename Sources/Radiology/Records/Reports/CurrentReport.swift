@@ -20,11 +20,11 @@ struct CurrentReport {
   private var outdated: [Observation] = []
   /// The last version that counts took something back, and brought nothing.
   private var endsWithWithdrawal = false
-  /// Only clocks say which of two texts is the later one.
+  /// Nothing proves which of two texts is the later one.
   private(set) var isOrderUnsure = false
   private var hasSharedText = false
   /// The last version that counts came beside another examination's text, and did not take it.
-  private var mayLackSharedText = false
+  private(set) var mayLackSharedText = false
 
   /// - Parameter versions: in the order of their arrival, which decides between signed versions of one time.
   init(_ versions: [ReportVersion]) {
@@ -49,12 +49,29 @@ struct CurrentReport {
     let overrulesCorrection =
       last.isOriginal && last.observations.contains(where: \.isReading) && correction != nil
       && correction?.observations != last.observations
-    isOrderUnsure = overrulesCorrection || order.restsOnClocks
+    isOrderUnsure =
+      overrulesCorrection || order.restsOnClocks || Self.contradictsClocks(last, after: applied.dropLast())
     hasSharedText = standing.contains { $0.sharing == .taken }
     mayLackSharedText = last.sharing == .withheld
   }
 
+  /// Whether a version came last, although another sender's different text has a later time. A correction follows an original anyway.
+  private static func contradictsClocks(_ last: ReportVersion, after applied: ArraySlice<ReportVersion>) -> Bool {
+    guard let sentMs = last.sentMs, let rival = applied.last, rival.source != last.source else { return false }
+    let followsByStatus = !rival.status.isSigned || (rival.isOriginal && last.revises != nil)
+    return rival.sentMs ?? rival.ms > sentMs && !followsByStatus && rival.observations != last.observations
+  }
+
   var isSigned: Bool { status?.isSigned == true }
+
+  /// Whether it is signed, and readers get neither a text nor a document.
+  var isUnreadable: Bool {
+    let isMissing = observations.allSatisfy {
+      $0.role == .background || $0.text.hasPrefix(Observation.absentDocument.text)
+    }
+    let hasMarkup = observations.contains { $0.text.contains(MarkupText.remark) }
+    return isSigned && !endsWithWithdrawal && (isMissing || hasMarkup)
+  }
   var hasInheritedText: Bool { !observations[.inherited].isEmpty }
   var impression: String? { observations[.impression].text }
 
@@ -87,7 +104,7 @@ struct CurrentReport {
       hasText ? correctionNotice : "No text. The sender gave none, or withdrew it.",
       hasSharedText ? "Shared text. One report covers this and another examination." : nil,
       mayLackSharedText ? "See the other reports. A text for another examination may cover this one too." : nil,
-      isOrderUnsure ? "Compare the versions. Only their clocks say that this one is the latest." : nil,
+      isOrderUnsure ? "Compare the versions. Nothing proves that this one is the latest." : nil,
       isShortened ? "Shortened. A correction had fewer lines than the text it replaced. Compare the versions." : nil,
       ignoresCopy ? "Earlier version sent again. The corrected text stays." : nil,
       waiting.isEmpty ? nil : "Newer version unsigned. The signed text stays until that version is signed.",
@@ -112,7 +129,7 @@ struct CurrentReport {
       $0.status == .final && version.observations.elementsEqual($0.observations) { new, old in new.repeats(old) }
     }
     // Earlier releases kept no versions. There, only the time of the signature tells.
-    let isOlder = applied[last].source == nil && version.at < applied[last].at
+    let isOlder = applied[last].isInherited && version.at < applied[last].at
     guard isCopy || (isOlder && version.observations[.addendum].isEmpty) else { return false }
     var changed = self
     changed.apply(version)

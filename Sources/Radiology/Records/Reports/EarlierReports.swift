@@ -11,6 +11,8 @@ private typealias ReportScans = Entity<ReportScansSchema>
 package enum EarlierReports {
   static let notice =
     "Stored by an earlier release. Measurements, comments, documents or parts of a corrected text may be missing."
+  /// An earlier release wrote this in the place of a doubt. Nothing settles it, so it stays.
+  static let patientNotice = "Check the patient. A version came with another given name or date of birth."
   private static let impressionMark = "[Written before the findings were corrected:] "
   /// Holds the times at which the first and the last whole scan began. A table of one page needs none.
   private static let mark = RecordKey("HL7#SURVEY", "REPORTS")

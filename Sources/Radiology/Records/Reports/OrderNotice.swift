@@ -1,3 +1,5 @@
+internal import HL7
+
 /// What a report's readers must know about its order. The raw values are lines of `reportNotice`.
 enum OrderNotice: String, CaseIterable {
   case reassigned = "Moved. This examination was first filed under another patient."
@@ -27,12 +29,34 @@ enum OrderNotice: String, CaseIterable {
     (report.reportNotice ?? "").split(separator: "\n").compactMap { OrderNotice(rawValue: String($0)) }
   }
 
-  /// Replaces the notices of this kind. The others stay first and last, where ``ChartChange`` looks for them.
-  static func show(_ notices: [OrderNotice], in report: Report) {
+  /// Replaces these notices, and those of the order's doubts. The others stay first and last, where ``ChartChange`` looks for them.
+  static func show(_ notices: [OrderNotice], of order: Order, in report: Report) {
     var lines = (report.reportNotice ?? "").split(separator: "\n").map(String.init)
-    lines.removeAll { OrderNotice(rawValue: $0) != nil }
+    let marked = DoubtKind.allCases.filter { $0.concern == .identity || $0.concern == .care }
+    lines.removeAll { OrderNotice(rawValue: $0) != nil || marked.map(\.explanation).contains($0) }
+    let doubts = order.doubtKinds.filter(marked.contains).map(\.explanation)
+    lines.insert(contentsOf: doubts, at: lines.first == EarlierReports.patientNotice ? 1 : 0)
     let place = lines.last == EarlierReports.notice ? lines.count - 1 : lines.count
     lines.insert(contentsOf: notices.map(\.rawValue), at: place)
     report.reportNotice = lines.isEmpty ? nil : lines.joined(separator: "\n")
+  }
+}
+
+extension WorkingSet {
+  /// Tells the readers of the order's report what has become of the order.
+  func updateNotices(of order: Order) async throws {
+    let report = try await report(of: order)
+    guard report.exists else { return }
+    let bill = OrderBill(order: order, set: self, time: .now)
+    let billed = order.procedureCorrectedAt == nil ? [] : try await bill.openEntries().filter { $0.entryKind == nil }
+    let notices = OrderNotice.all(of: order, beside: report, billedCodes: billed.map(\.procedureCode))
+    let names = [order.procedureDescription ?? order.procedureCode, report.reportedProcedure ?? report.reportedCode]
+    try await doubts(of: order).keep(
+      .otherProcedure, while: notices.contains(.otherProcedure),
+      detail: names.compactMap(\.self).joined(separator: "; "))
+    try await doubts(of: order).keep(.reportOfCancelledOrder, while: notices.contains(.cancellationAsked))
+    OrderNotice.show(notices, of: order, in: report)
+    // Filing follows reports, and prints the order's procedure if the report names none.
+    if order.item.hasChanged([Order.schema.procedureCorrectedAt]) { report.revision += 1 }
   }
 }

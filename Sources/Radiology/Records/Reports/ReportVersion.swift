@@ -10,8 +10,10 @@ struct ReportVersion {
     case report
   }
 
-  /// The message's time.
+  /// Orders the versions. See ``place(after:)``.
   var ms: Int
+  /// The message's time, if that is earlier.
+  var sentMs: Int?
   var status: ReportStatus
   /// When it was written or signed.
   var at: String
@@ -28,7 +30,27 @@ struct ReportVersion {
   static let anyDocument = "*"
 
   /// Whether it is a signed text that corrections build on.
-  var isOriginal: Bool { revises == nil && !isWithdrawal && (status == .final || (status.isSigned && source == nil)) }
+  var isOriginal: Bool {
+    let isFirstSignature = isInherited ? status.isSigned : status == .final
+    return isFirstSignature && revises == nil && !isWithdrawal
+  }
+
+  /// Whether it holds the text that an earlier release or another application left in the report's item.
+  var isInherited: Bool { source == nil }
+
+  /// Gives a new version its time among the others. Its sender's own order counts first, and then the arrival.
+  ///
+  /// An unsigned version does not pass a signed one of another sender: its status says that it is the older one.
+  mutating func place(after earlier: [ReportVersion]) {
+    let sent = ms
+    let own = earlier.filter { $0.source == source }
+    let ownEarlier = own.filter { $0.sentMs ?? $0.ms <= sent }
+    let others = earlier.filter { $0.source != source && !$0.isInherited }
+    let passed = others.filter { ownEarlier.count == own.count && (status.isSigned || !$0.status.isSigned) }
+    guard let last = (ownEarlier + passed).map(\.ms).max(), last > sent else { return }
+    sentMs = sent
+    ms = ownEarlier.count == own.count ? last + 1 : last
+  }
 
   /// Whether it takes back the whole report, with its addenda.
   var isWithdrawal: Bool { scope == .report && observations == [Observation(role: .addendum)] }
@@ -43,7 +65,8 @@ extension ReportVersion {
   init?(_ item: VersionItem) {
     guard let status = item.versionStatus, let scope = item.replaces.flatMap(Scope.init) else { return nil }
     self.init(
-      ms: item.messageMs, status: status, at: item.statusAt ?? "", scope: scope,
+      ms: item.messageMs, sentMs: item.sentMs > 0 ? item.sentMs : nil, status: status, at: item.statusAt ?? "",
+      scope: scope,
       document: item.documentNumber, source: item.source, revises: item.revises,
       sharing: item.sharing.flatMap(SharedText.Use.init))
     var rests = [item.findingsText, item.impressionText].map { ArraySlice(($0 ?? "").utf8) }
@@ -67,6 +90,7 @@ extension ReportVersion {
     item.revises = revises
     item.sharing = sharing?.rawValue
     item.messageMs = ms
+    if let sentMs { item.sentMs = sentMs }
     item.findingsText = observations.filter { $0.role != .impression }.text
     item.impressionText = observations[.impression].text
     item.observations = observations.map {

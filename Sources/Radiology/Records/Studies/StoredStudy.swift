@@ -5,6 +5,8 @@ package struct StoredStudy {
   /// Further items of the study's partition, by sort key: dose events and contrast.
   package typealias Facts = [String: [String: AttributeValue]]
 
+  package static let contrastSort = "CONTRAST"
+
   /// One copy of a series. Texts are as DICOM writes them.
   package struct Series {
     var label: ImageLabel

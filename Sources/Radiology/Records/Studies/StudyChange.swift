@@ -120,6 +120,23 @@ struct StudyChange {
     if status == .review { try await reviewEntry().doseAlert = doseAlert }
   }
 
+  func show(_ contrast: ContrastUse?) async throws {
+    guard study.contrastUse != contrast else { return }
+    study.contrastUse = contrast
+    guard let patient = try await patient() else { return }
+    try await show(inChartOf: patient)
+    // A message that completes the order just now must read the study again.
+    if let order = try await firstOrder(), order.exists { Order(try await set.item(order.key)).billChanges += 1 }
+  }
+
+  /// Bills or credits the contrast of the orders that it has changed.
+  func updateBills() async throws {
+    for order in set.items.compactMap({ Order(ofKind: $0) }) where order.exists && order.isChanged {
+      let isDue = order.serviceDate != nil && order.orderStatus != .cancelled
+      if isDue { try await OrderBill(order: order, set: set, time: .now).updateContrast() }
+    }
+  }
+
   /// The instances that the study's item and its chart both show. Nil if they differ, or name some as lost.
   func shownCount() async throws -> Int? {
     if let patient = try await patient(), try await firstOrder()?.exists ?? patient.exists {
@@ -166,6 +183,7 @@ struct StudyChange {
     study.assignedAt = HL7Time.now.iso
     for order in orders.dropFirst() { try await furtherOrders(of: patient.patientID).add(order) }
     try await updateFurtherOrders(of: patient)
+    try await WrongEntry(study: study, set: set).reopenOrders()
   }
 
   /// Takes the study out of its chart, or off the review list.
@@ -175,7 +193,9 @@ struct StudyChange {
     if let patient = try await patient() {
       try await chartEntry(of: patient).delete()
       for order in study.orderIDs {
-        try await set.removeStudy(id, from: Order.key(order, of: patient.patientID), isRejected: isRejected)
+        let key = Order.key(order, of: patient.patientID)
+        try await set.removeStudy(id, from: key, isRejected: isRejected)
+        try await WrongEntry(study: study, set: set).doubt(Order(set.item(key)))
       }
     }
     if status == .review { try await reviewEntry().delete() }
@@ -191,6 +211,7 @@ struct StudyChange {
   /// Writes nothing if nothing has changed. Each write changes the study's item, so an older reader's write fails.
   func commit(with facts: [RecordItem] = []) async throws {
     guard (set.items + facts).contains(where: \.isChanged) else { return }
+    try await updateBills()
     set.stampChanges()
     if study.exists {
       study.updatedAt = HL7Time.now.preciseISO
@@ -232,7 +253,8 @@ struct StudyChange {
     let schema = ImagingStudy.schema
     entry.entityType = ChartKind.images.rawValue
     entry.item.copy(
-      Self.summary + [schema.series, schema.lostSeries, schema.assignedAt, schema.furtherOrders], from: study.item)
+      Self.summary + [schema.series, schema.lostSeries, schema.assignedAt, schema.furtherOrders, schema.contrastUse],
+      from: study.item)
     entry.patientId = entry.patientID
     entry.orderId = study.joinedOrder
     // The images' own number may be absent, or that of another patient's order.

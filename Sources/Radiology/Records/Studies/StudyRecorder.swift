@@ -69,12 +69,15 @@ package struct StudyRecorder: Sendable {
         let facts = try await changedFacts(found, uid, change).filter { lost.isEmpty || $0.exists }
         let earlierAlert = change.study.doseAlert
         try await change.show(doseAlert: stored.doseAlert(Array(found.values)) ?? (lost.isEmpty ? nil : earlierAlert))
+        let contrast = found[StoredStudy.contrastSort].map { ContrastUse(RecordItem(change.study.key, stored: $0)) }
+        if lost.isEmpty || contrast != nil { try await change.show(contrast) }
         if stored.series.isEmpty, !lost.isEmpty {
           try await change.markAsLost(lost)
         } else if stored.series.isEmpty, facts.isEmpty {
           try await change.withdraw(isRejected: stored.isRejected)
           change.study.delete()
         }
+        try await change.updateBills()
         let room = TableClient.transactionItemsMax - change.set.items.count
         // The study's change comes with its last facts. After a crash, the next judgement then finds that work is left.
         if facts.count > room, !change.study.isNew { change.set.discardChanges() }

@@ -6,6 +6,10 @@ extension WorkingSet {
     let order = Order(try await item(key))
     order.studies.append(StudyLink([\.studyId: id]))
     order.beginByImages(at: .now)
+    if order.doubtKinds.contains(.withoutImages) {
+      try await doubts(of: order).close(.withoutImages)
+      try await updateNotices(of: order)
+    }
     if order.imagesRejectedAt != nil { try await noteRejection(at: nil, in: order) }
     try await lendStudyUID(to: order)
   }
@@ -34,7 +38,7 @@ extension WorkingSet {
     let report = try await report(of: order)
     guard report.exists else { return }
     let others = OrderNotice.shown(in: report).filter { $0 != .imagesRejected }
-    OrderNotice.show(others + (time == nil ? [] : [.imagesRejected]), in: report)
+    OrderNotice.show(others + (time == nil ? [] : [.imagesRejected]), of: order, in: report)
   }
 
   /// An order and its report get the UID of the first study, unless they have one of their own.

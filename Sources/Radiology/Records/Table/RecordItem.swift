@@ -75,16 +75,23 @@ package final class RecordItem {
   /// The attributes that messages have set, also the deleted ones.
   var timedNames: [String] { times.elements.map { String(decoding: $0.name, as: UTF8.self) } }
 
-  /// Sets an attribute unless a later message has set it. Nil leaves it alone, and an empty text deletes it.
+  /// For times of one clock. It sets an attribute unless a later time has. Nil leaves it alone, and an empty text deletes it.
   func set(named name: String, _ change: String?, asOf ms: Int) {
-    guard let change, ms >= timeMs(named: name) else { return }
-    attributes[name] = change.isEmpty ? nil : .text(change)
+    if let change, ms >= timeMs(named: name) { overwrite(named: name, change, at: ms) }
+  }
+
+  func overwrite(named name: String, _ text: String, at ms: Int) {
+    attributes[name] = text.isEmpty ? nil : .text(text)
     times[Array(name.utf8)] = ms.stored
   }
 
   private var times: AttributeMap {
-    get { if case .map(let times)? = attributes[Self.timesName] { times } else { AttributeMap() } }
+    get { Self.members(of: attributes[Self.timesName]) }
     set { attributes[Self.timesName] = .map(newValue) }
+  }
+
+  static func members(of value: AttributeValue?) -> AttributeMap {
+    if case .map(let members)? = value { members } else { AttributeMap() }
   }
 }
 

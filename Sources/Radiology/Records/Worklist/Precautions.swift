@@ -35,7 +35,7 @@ package struct Precautions: Sendable {
 }
 
 extension Entity where Schema: VisitSchema {
-  fileprivate var namesPregnancy: Bool {
+  var namesPregnancy: Bool {
     (self.ambulatoryStatus ?? "").split(separator: " ").contains(Precautions.pregnancyCode[...])
   }
 }

@@ -1,7 +1,7 @@
 internal import HL7
 
 /// What a performed step changes in one order. The order remembers the state that messages gave it, so a later message
-/// works as if it had come first (``ScannerCompletion``).
+/// works as if it had come first (``OrderDecision/Scanner``).
 struct StepChange {
   let order: Order
   let set: WorkingSet
@@ -29,7 +29,37 @@ struct StepChange {
     order.startedAt = order.startedAt.map { min($0, time.iso) }
     order.serviceDate = step.serviceDate
     try await list()
-    try await OrderBill(order: order, set: set, time: .now).billExamination()
+    try await bill.update()
+  }
+
+  private var bill: OrderBill { OrderBill(order: order, set: set, time: .now) }
+
+  /// Makes an order that only a scanner has completed one that has only begun, and credits it.
+  func takeBackCompletion() async throws {
+    guard let before = order.statusBeforeScanner else { return }
+    order.statusBeforeScanner = nil
+    order.orderStatus = .inProgress
+    order.stateBeforeImages = before.isBeforeStart ? before : nil
+    order.completedAt = nil
+    order.serviceDate = nil
+    try await bill.creditExamination()
+  }
+
+  /// For an order whose step was another patient's or order's. It returns to the worklist.
+  ///
+  /// - Returns: false unless only a scanner had completed it.
+  func reopen() async throws -> Bool {
+    guard order.orderStatus == .completed, order.statusBeforeScanner != nil else { return false }
+    // A walk-in's start stood in for its appointment. It would keep the order on the list of a past day.
+    if order.timeMs(of: \.scheduledDatetime) == 0, !order.statusHistory.isEmpty, order.requestedDatetime == nil {
+      order.scheduledDatetime = nil
+    }
+    try await takeBackCompletion()
+    order.statusAt = time.iso
+    if order.stateBeforeImages == nil { try await list() } else { try await takeBackStart() }
+    try await bill.update()
+    try await bill.doubts.close(.withoutImages)
+    return true
   }
 
   /// The examination is still to be done.

@@ -1,0 +1,84 @@
+internal import HL7
+
+/// Opens and closes the doubts about what a message has made of an order. The bill and the report have their own.
+struct OrderReview {
+  /// A wrong value in one of these may harm the patient, or keep the order from its scanner.
+  private static var watched: [Order.TextField] {
+    [
+      \.procedureCode, \.procedureDescription, \.laterality, \.medicalAlerts, \.patientState, \.ambulatoryStatus,
+      \.clinicalIndication, \.priority, \.modality, \.scheduledDatetime, \.heldAt,
+    ]
+  }
+
+  let order: Order
+  /// The order without the message's state and details.
+  let before: Order
+  let change: ChartChange
+
+  private var doubts: DoubtHolder<OrderSchema> { change.set.doubts(of: order) }
+  private var isOpen: Bool { order.orderStatus?.isOpen == true }
+
+  func review(_ details: OrderDetails, of request: OrderRequest, weight: Stamp.Weight) async throws {
+    try await reviewDisputes(isChange: request.role == .change || request.hasReport)
+    try await reviewSide()
+    if isOpen, weight != .copy {
+      if details.priority != nil { try await doubts.close(.unknownPriority) }
+      if details.hasUnknownPriority { try await doubts.raise(.unknownPriority) }
+      let isUnknown = !OrderModality.isKnown(order.modality ?? "")
+      try await doubts.keep(.unknownModality, while: isUnknown, detail: order.modality)
+    } else if !isOpen {
+      for kind in [DoubtKind.unknownPriority, .unknownModality] { try await doubts.close(kind) }
+    }
+    try await ContrastAllergy(of: change.set.patient(order.patientID), in: change.set).review(order)
+  }
+
+  /// Between senders the message that arrives later counts. That is no proof if its clock or its content says otherwise.
+  private func reviewDisputes(isChange: Bool) async throws {
+    let stamp = change.stamp(.statement)
+    var disputed = Self.watched.filter {
+      order.wasOverruledAgainstClocks(in: $0, by: stamp) && !before.isFromOpening($0)
+    }
+    if !isChange, disputed.isEmpty, undoesAnotherSender(stamp.sender) {
+      disputed = [\.procedureDescription, \.laterality]
+    }
+    var changes = disputed.filter { before[$0] != order[$0] }.map {
+      Self.describe(Order.name($0), before[$0], order[$0])
+    }
+    if undoesCourse, order.wasOverruledAgainstClocks(in: \.orderStatus, by: stamp) {
+      changes.append(Self.describe(Order.name(\.orderStatus), before.text(\.orderStatus), order.text(\.orderStatus)))
+    }
+    guard !changes.isEmpty || !disputed.isEmpty else { return }
+    try await doubts.raise(.disputedOrder, detail: changes.joined(separator: "; "), cause: change.envelope.id)
+  }
+
+  /// A status message repeats the details that its sender knows. Those may be from before another sender's change.
+  private func undoesAnotherSender(_ sender: String) -> Bool {
+    func isOthers(_ field: Order.TextField) -> Bool { before.timeMs(of: field, by: sender) != before.timeMs(of: field) }
+    let hasOtherSide = before.laterality != nil && before.laterality != order.laterality
+    let namesOtherSide = ProcedureName(order).namesOtherSide(than: ProcedureName(before))
+    let isBack = order.procedureCode == order.placedCode && before.procedureCode != order.procedureCode
+    let undoesChange = isBack && !before.isFromOpening(\.procedureCode)
+    return (hasOtherSide && isOthers(\.laterality)) || ((namesOtherSide || undoesChange) && isOthers(\.procedureCode))
+  }
+
+  /// Other steps follow each other by their states.
+  private var undoesCourse: Bool {
+    before.orderStatus?.isBeforeStart == false && [before.orderStatus, order.orderStatus].contains(.cancelled)
+  }
+
+  private func reviewSide() async throws {
+    let isCancelled = order.orderStatus == .cancelled
+    let namesSeveral = OrderSide.namesSeveral(order.laterality, beside: order.procedureDescription)
+    let detail = [order.procedureDescription, order.laterality].compactMap(\.self).joined(separator: "; ")
+    try await doubts.keep(.severalSides, while: namesSeveral && !isCancelled, detail: detail)
+    if order.laterality != nil || ProcedureName(order).namesSide || isCancelled {
+      try await doubts.close(.lostSide)
+    } else if let side = before.laterality, before.procedureCode != order.procedureCode {
+      try await doubts.raise(.lostSide, detail: side)
+    }
+  }
+
+  static func describe(_ name: String, _ former: String?, _ present: String?) -> String {
+    "\(name) was \(former ?? "empty"), is \(present ?? "empty")"
+  }
+}
