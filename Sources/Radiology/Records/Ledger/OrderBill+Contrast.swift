@@ -13,8 +13,8 @@ extension OrderBill {
     try await clear(.contrast)
     var lacksPrice = false
     if !studies.isEmpty, try await PriceList.exists(in: set) {
-      let isClear = try await isOneInjection(studies)
-      lacksPrice = try await !(isClear && billContrast(of: studies[0], at: nil, code: nil))
+      lacksPrice = true
+      if try await isOneInjection(studies) { lacksPrice = try await !billContrast(of: studies[0], at: nil, code: nil) }
     }
     try await doubts.keep(.unpricedContrast, while: lacksPrice, detail: statements.joined(separator: "; "))
   }

@@ -31,9 +31,10 @@ struct WrongEntry {
     var orders: [Order] = []
     for patient in try await lookup.patients(beside: label.number ?? "", of: label.issuers) {
       let chart = try await set.look(atChartOf: patient.patientID, filter: Order.with(\.orderStatus)).all(Order.self)
+      let isOwnNumber = label.accession != nil && patient.hasNumber(label.number ?? "")
       orders += chart.filter { order in
-        study.refuses(order) || order.isNamed(byStudy: study.studyId ?? "")
-          || study.requests.contains { $0.names(order) }
+        let isNamed = order.isNamed(byStudy: study.studyId ?? "") || study.requests.contains { $0.names(order) }
+        return isNamed || study.refuses(order) || (isOwnNumber && order.accessionNumber == label.accession)
       }
     }
     return orders
