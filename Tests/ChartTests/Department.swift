@@ -1,6 +1,7 @@
 import HL7
 import Items
 import Synchronization
+import Testing
 
 @testable import Records
 
@@ -9,14 +10,19 @@ final class Department {
   struct Visitor {
     let number: String
     var family = "Alder"
+    var given: String?
+    var born = "19700102"
+    var sex = "F"
 
-    var segment: String { "PID|||\(number)^^^WARD^MR||\(family)^Given\(number)||19700102|F" }
+    var segment: String { "PID|||\(number)^^^WARD^MR||\(family)^\(given ?? "Given\(number)")||\(born)|\(sex)" }
   }
 
   let store = MemoryRecords()
   let table: RecordTable
   /// The next message was written so much earlier.
   var delayMs = 0
+  /// MSH-3 of the next messages.
+  var sender = "RIS"
   var rules = SenderRules()
   private var count = 0
   private var last: [UInt8] = []
@@ -26,11 +32,21 @@ final class Department {
   /// Each message is a minute later than the one before. Returns the warnings, or the fault after `refused: `.
   @discardableResult
   func send(_ event: String, _ visitor: Visitor, _ segments: String...) async throws -> [String] {
+    try await deliver(write(event, visitor, segments))
+  }
+
+  /// The next message, which may arrive later.
+  func write(_ event: String, _ visitor: Visitor, _ segments: [String]) -> [UInt8] {
     count += 1
     let time = HL7Time(ms: 1_700_000_000_000 + count * 60_000 - delayMs).stamp
     delayMs = 0
-    let header = "MSH|^~\\&|RIS|WARD|GANTRY|X|\(time)||\(event)|\(count)|P|2.5"
-    last = Array(([header, visitor.segment] + segments).joined(separator: "\r").utf8)
+    let header = "MSH|^~\\&|\(sender)|WARD|GANTRY|X|\(time)||\(event)|\(count)|P|2.5"
+    return Array(([header, visitor.segment] + segments).joined(separator: "\r").utf8)
+  }
+
+  @discardableResult
+  func deliver(_ message: [UInt8]) async throws -> [String] {
+    last = message
     return try await repeatLast()
   }
 
@@ -47,15 +63,14 @@ final class Department {
   }
 
   /// An OBR for the order with this number, whose accession number is `A` and that number.
-  static func request(_ number: String, _ procedure: String = "KNEEL^Knee left", result: String = "") -> String {
-    var fields = Array(repeating: "", count: 26)
-    fields[0] = "OBR"
-    fields[3] = number
-    fields[4] = procedure
-    fields[18] = "A\(number)"
-    fields[23] = "120.50"
-    fields[25] = result
-    return fields.joined(separator: "|")
+  static func request(
+    _ number: String, _ procedure: String = "KNEEL^Knee left", result: String = "", with more: [Int: String] = [:]
+  ) -> String {
+    segment("OBR", [3: number, 4: procedure, 18: "A\(number)", 23: "120.50", 25: result].merging(more) { $1 })
+  }
+
+  static func segment(_ name: String, _ fields: [Int: String]) -> String {
+    ([name] + (1...(fields.keys.max() ?? 1)).map { fields[$0] ?? "" }).joined(separator: "|")
   }
 
   @discardableResult
@@ -76,13 +91,16 @@ final class Department {
     try await send("ADT^A45", right, "MRG|\(wrong.number)^^^WARD^MR||||V\(number)", Self.visit("V\(number)"))
   }
 
-  /// - Parameter type: `CG` or `CD`.
+  /// - Parameter type: FT1-6, such as `CG` or `CD`.
   @discardableResult
-  func post(_ id: String, _ type: String, _ amount: String, code: String, to number: String, of visitor: Visitor)
+  func post(
+    _ id: String, _ type: String, _ amount: String, code: String, to number: String, of visitor: Visitor,
+    with more: [Int: String] = [:]
+  )
     async throws -> [String]
   {
-    let filler = String(repeating: "|", count: 12) + number
-    return try await send("DFT^P03", visitor, "FT1|1|\(id)||20231114||\(type)|\(code)||||\(amount)\(filler)")
+    let fields = [2: id, 4: "20231114", 6: type, 7: code, 11: amount, 23: number].merging(more) { $1 }
+    return try await send("DFT^P03", visitor, Self.segment("FT1", fields))
   }
 
   @discardableResult
@@ -131,6 +149,19 @@ final class Department {
   func bill(of visitor: Visitor) -> [String] {
     let charges = all(Charge.self).filter { $0.patientID == patient(visitor.number)?.patientID }
     return charges.map { "\($0.procedureCode ?? "") \($0.printed(\.chargeAmount) ?? "")" }.sorted()
+  }
+
+  /// The kinds of all open doubts. It checks that orders and profiles list the same ones.
+  var doubts: [DoubtKind] {
+    let open = all(Doubt.self).filter(\.isOpen)
+    let listed = all(Order.self).flatMap(\.openDoubts) + all(Patient.self).flatMap(\.openDoubts)
+    #expect(Set(listed.map(\.id)) == Set(open.map(\.doubtId)) && open.allSatisfy { $0.listKey == Doubt.list })
+    return DoubtKind.allCases.flatMap { kind in open.compactMap(\.doubtKind).filter { $0 == kind } }
+  }
+
+  func settle(_ kind: DoubtKind, _ action: DoubtSettlement.Action = .dismiss) async throws {
+    let doubt = try #require(all(Doubt.self).first { $0.isOpen && $0.doubtKind == kind })
+    try await DoubtSettlement(table, by: "clerk").settle(doubt.key, action)
   }
 
   func payAll() {

@@ -72,6 +72,41 @@ extension Department {
 }
 
 struct PerformedStepTests {
+  @Test(arguments: ["1", "2"])
+  func anOrderWhoseImagesWereAnothersReturnsToTheWorklist(owner: String) async throws {
+    let department = try await Department.ordered()
+    try await department.order("8", for: owner == "1" ? ada : bo)
+    try await department.begin()
+    try await department.scan("7", of: ada)
+    try await department.end()
+    let review = StudyReview(department.table)
+    _ = try await review.undo("1.2.3.7")
+    #expect(department.doubts == [.withoutImages] && department.order("7")?.orderStatus == .completed)
+    _ = try await review.assign("1.2.3.7", toOrders: ["8"], ofPatient: owner, isForced: true)
+    #expect(department.order("7")?.orderStatus == .pending && department.doubts == [])
+    #expect(try await department.worklist().contains("A7 Alder"))
+    #expect(department.bill(of: ada) == ["KNEEL -120.5", "KNEEL 120.5"])
+    try await department.begin("1.2")
+    try await department.end("1.2")
+    #expect(department.bill(of: ada) == ["KNEEL -120.5", "KNEEL 120.5", "KNEEL 120.5"])
+  }
+
+  @Test func anOrderThatAMessageHasCompletedIsOnlyDoubtedWithoutItsImages() async throws {
+    let department = try await Department.ordered()
+    try await department.order("8", for: bo)
+    try await department.scan("7", of: ada)
+    try await department.tell("SC", "CM")
+    let review = StudyReview(department.table)
+    _ = try await review.undo("1.2.3.7")
+    _ = try await review.assign("1.2.3.7", toOrders: ["8"], ofPatient: "2", isForced: true)
+    #expect(department.doubts == [.withoutImages] && department.bill(of: ada) == ["KNEEL 120.5"])
+    await #expect(throws: (any Error).self) {
+      try await department.settle(.withoutImages, .apply(amount: nil, code: nil))
+    }
+    try await department.scan("7", of: ada, uid: "1.2.4")
+    #expect(department.doubts == [])
+  }
+
   @Test func aGroupIsCompletedAndBilledOnceDespiteLostAnswers() async throws {
     let site = try await Department.ordered(["7", "8"])
     site.store.faults.withLock { $0 = [.lostAnswer] }
