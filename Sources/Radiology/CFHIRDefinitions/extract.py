@@ -12,7 +12,7 @@ Json = dict[str, Any]
 Rows = Iterator[list[str]]
 
 CHECKED_IN_SWIFT = {"dom-3", "ele-1", "ref-1", "txt-1"}
-# docs/radiology/fhir-validation.md gives the reasons.
+# docs/internals/fhir-validation.md gives the reasons.
 UNCHECKED = {"eld-16", "eld-19", "sdf-8", "sdf-8a", "sdf-19", "ppc-2", "ppc-3", "ppc-4", "ppc-5", "txt-2"}
 REWRITTEN = {
     # As published, these take quadratic time.
