@@ -34,7 +34,7 @@ package struct ClusterDocuments: Sendable {
     guard await BackgroundThread.run({ Termination.wait(for: pid) }) != 0 else { return }
     throw CommandError(
       "some documents are missing or could not be checked. Mount their tiers and the archive, then run: "
-        + "gantry documents repair --data \(ShellWord.quoted(folder.path))")
+        + "gantry documents repair\(folder.dataFlag)")
   }
 
   /// Copies all documents into an archive that the cluster has adopted.

@@ -177,7 +177,7 @@ package struct ClusterRestore: Sendable {
   private func addAddresses(of topology: Topology, to report: inout RecoveryReport) throws {
     guard let description = try ClusterDescription.load(folder) else { return }
     let started = UpReport(description, topology, isAlreadyUp: false)
-    let headlines = started.headlines(command: "gantry", dataFlag: " --data \(ShellWord.quoted(folder.path))")
+    let headlines = started.headlines(command: "gantry", dataFlag: folder.dataFlag)
     report.addresses = headlines.split(separator: "\n").map { String($0) }
     if let mirror = started.mirror { report.addresses.append("PostgreSQL:  psql \(ShellWord.quoted(mirror.url))") }
     for problem in ServiceTrouble(of: folder).ports { report.warn("NOT HEALTHY: \(problem)") }

@@ -88,7 +88,7 @@ public struct ClusterUp: Sendable {
     return """
       \(sink.name) stays down: its mirror holds an earlier table named \(table). These commands fill it from the new table. \
       What was written by SQL stays, and items that only the earlier table had move to gantry_former_items:
-        gantry sink rebind --table \(table) --data \(ShellWord.quoted(folder.path))
+        gantry sink rebind --table \(table)\(folder.dataFlag)
         \(folder.command("start \(sink.name)"))
       """
   }

@@ -75,7 +75,7 @@ struct RestorePlan: Sendable {
 
     var recovery = restore.recovery
     recovery.time = course.time
-    recovery.dataFlag = " --data \(ShellWord.quoted(folder.path))"
+    recovery.dataFlag = folder.dataFlag
     let omitted = try await Self.checkArchive(restore, topology, scope, recovery, hadNoTables: hadNoTables)
     if restore.readArchive != nil || hadNoTables { recovery.needsArchive = false }
     self.recovery = recovery

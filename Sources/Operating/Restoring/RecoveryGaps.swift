@@ -63,11 +63,13 @@ struct RecoveryGaps {
   private func addUnsentWrites(of restored: [ArchivedCopy], _ report: inout RecoveryReport) {
     for source in restored where source.replicas.contains(region) {
       guard let own = survey.copy(of: source.table, in: region, at: time), !own.isBackup else { continue }
+      let command = report.addressed(
+        "gantry backup restore --region \(region) --table \(own.table) --time \(own.latest.exact) --to \(own.table).unsent"
+      )
       report.miss(
         [own.table], in: region,
         "it has the items of \(source.region). Any writes that this region had not sent there are missing. To compare: "
-          + "`gantry backup restore --region \(region) --table \(own.table) --time \(own.latest.exact) "
-          + "--to \(own.table).unsent\(report.dataFlag)`")
+          + "`\(command)`")
     }
   }
 

@@ -72,6 +72,13 @@ package struct RecoveryReport: BackupReport {
     return copy.replicaIDs + [copy.tableID].compactMap { $0 }
   }
 
+  /// Makes a printed command reach this cluster.
+  func addressed(_ command: String) -> String { command + dataFlag }
+
+  private func reason(for table: OmittedTable) -> String {
+    table.endsWithCommand ? addressed(table.reason) : table.reason
+  }
+
   mutating func miss(_ names: [String], in region: String? = nil, _ what: String) {
     if !names.isEmpty { missing.append("\(names.joined(separator: ", "))\(region.map { " in \($0)" } ?? ""): \(what)") }
   }
@@ -126,15 +133,15 @@ package struct RecoveryReport: BackupReport {
 
   package var text: String {
     var lines: [String] = tables.map(\.line)
-    lines += omitted.map { "\($0.table) in \($0.region): NOT restored: \($0.reason)" }
+    lines += omitted.map { "\($0.table) in \($0.region): NOT restored: \(reason(for: $0))" }
     if !users.isEmpty { lines.append("Restored with their keys and policies: \(users.joined(separator: ", ")).") }
     if !keptUsers.isEmpty {
       lines.append("These exist, and keep their present policies: \(keptUsers.joined(separator: ", ")).")
     }
     lines += missing
     if tables.contains(where: { $0.isRestored && !$0.copy.isBackup }) {
-      lines.append(
-        "Times before the loss stay restorable: gantry backup restore --table NAME --time TIME --to NEW\(dataFlag)")
+      let command = addressed("gantry backup restore --table NAME --time TIME --to NEW")
+      lines.append("Times before the loss stay restorable: \(command)")
     }
     lines.append("Backups listed: \(backups).")
     lines += damagedBackups.map { "The backup \($0) is damaged and is not listed." }
@@ -152,7 +159,9 @@ package struct RecoveryReport: BackupReport {
       "endpoint": .text(endpoint), "tables": .array(tables.map(\.value)), "backups": .integer(backups),
       "damagedBackups": .array(damagedBackups.map { .text($0) }), "warning": .text(warning),
       "notRestored": .array(
-        omitted.map { .members(["table": .text($0.table), "region": .text($0.region), "reason": .text($0.reason)]) }),
+        omitted.map {
+          .members(["table": .text($0.table), "region": .text($0.region), "reason": .text(reason(for: $0))])
+        }),
       "documentFailure": .text(documentFailure), "trial": .bool(isTrial), "stores": .array(allStores.map(\.json)),
       "check": check ?? .null,
       "note": .text(Self.note), "users": .array(users.map { .text($0) }), "missing": .array(missing.map { .text($0) }),

@@ -39,7 +39,7 @@ package struct TableRecovery: Sendable {
       !report.tables.contains { $0.copy.table == copy.table && $0.copy.region == copy.region }
     }
     let chosen = choose(among: copies)
-    report.omitted = OmittedTable.all(among: copies, chosen: chosen, at: time, dataFlag: dataFlag)
+    report.omitted = OmittedTable.all(among: copies, chosen: chosen, at: time)
     try await restore(chosen, survey, &report)
     await replicas.spread(&report)
     // Last, so that no user gets at a replica before its policies are back.

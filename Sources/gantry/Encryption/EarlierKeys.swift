@@ -106,7 +106,7 @@ struct EarlierKeys {
     switch need {
     case .newestRecord:
       return "the archived users need that key. While the cluster is up, first run "
-        + "`gantry backup verify --data \(ShellWord.quoted(folder.path))`"
+        + "`gantry backup verify\(folder.dataFlag)`"
     case .earlierRecord(let pattern):
       return "the archived users of an earlier cluster need that key. If no restore will go back to that cluster, "
         + "delete \(pattern) in \(archive)"

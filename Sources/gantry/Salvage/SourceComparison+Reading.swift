@@ -22,7 +22,7 @@ extension SourceComparison {
       guard let settings = ClusterSalvage.regions(of: folder)[region] else { return nil }
       do {
         var comparison = try SourceComparison(SalvageSource(settings), includesReplicas: false)
-        comparison?.dataFlag = " --data \(ShellWord.quoted(folder.path))"
+        comparison?.dataFlag = folder.dataFlag
         return comparison
       } catch {
         Terminal.note("the nodes of \(region) cannot be compared with the archive: \(error)")

@@ -123,7 +123,7 @@ package struct ArchiveAdmission: Sendable {
       return "\(repair) The nodes have no data, so they start only if the archive is known to be empty."
     }
     let serve = "\(repair)\n  To serve without backups, add --without-archive."
-    let adopt = "gantry backup adopt --data \(ShellWord.quoted(folder.path))"
+    let adopt = "gantry backup adopt\(folder.dataFlag)"
     return isLost ? "\(serve) If the archive is lost, then run:\n    \(adopt)" : serve
   }
 

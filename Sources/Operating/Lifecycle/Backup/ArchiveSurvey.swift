@@ -38,7 +38,7 @@ package struct ArchiveSurvey: Sendable {
   /// For `backup verify`.
   package func failures(in folder: DataFolder) -> [StoreOutcome] {
     if let doubt {
-      let advice = "Mount its disk. If it is lost, run: gantry backup adopt --data \(ShellWord.quoted(folder.path))"
+      let advice = "Mount its disk. If it is lost, run: gantry backup adopt\(folder.dataFlag)"
       return [StoreOutcome("archive", .failed, "\(doubt). \(advice)")]
     }
     var failures = lacking.map { StoreOutcome($0.rawValue, .failed, "\(place) has lost its part \($0.prefix)") }

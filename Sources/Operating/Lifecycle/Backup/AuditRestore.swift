@@ -26,8 +26,7 @@ struct AuditRestore {
       let path = "\(folder.auditPath(of: region.coordinators[0].name))-\(trail.chain)-\(trail.id)"
       var outcome = Files.exists(path) ? StoreOutcome("audit", .kept, trail.chain) : try fill(path, trail.chain, trail)
       outcome.detail +=
-        ", an earlier trail: gantry audit list --offline --folder \(ShellWord.quoted(path)) "
-        + "--data \(ShellWord.quoted(folder.path))"
+        ", an earlier trail: gantry audit list --offline --folder \(ShellWord.quoted(path))\(folder.dataFlag)"
       outcomes.append(outcome)
     }
     return outcomes

@@ -46,7 +46,7 @@ extension Topology {
     guard !left.isEmpty else { return nil }
     return
       "warning: \(source) no longer reads documents from \(left.map(\.value.description).sorted().joined(separator: ", ")). "
-      + "Copy them to their new place, and check with: gantry documents repair --data \(ShellWord.quoted(folder.path))"
+      + "Copy them to their new place, and check with: gantry documents repair\(folder.dataFlag)"
   }
 
   /// A service has an access key of its own, and does not inherit the user's.

@@ -98,10 +98,13 @@ public struct DataFolder: Sendable {
   }
   package func dataPath(of name: String) -> String { "\(path)/\(name)/data" }
 
+  /// The end of a printed command that reaches this cluster from any folder. It begins with a blank.
+  package var dataFlag: String { " --data \(ShellWord.quoted(path))" }
+
   /// A command that reaches this cluster, as a person types it in the present folder.
   public func command(_ words: String) -> String {
     let isDefault = (try? Files.resolved(Self.defaultPath)) == path
-    return "gantry cluster \(words)" + (isDefault ? "" : " --data \(ShellWord.quoted(path))")
+    return "gantry cluster \(words)" + (isDefault ? "" : dataFlag)
   }
 
   /// The cluster's files, in the order of their removal. The state vouches for those before it. The lock is the last one:

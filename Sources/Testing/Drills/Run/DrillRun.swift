@@ -171,7 +171,7 @@ public struct DrillRun: Sendable {
       let outcome: Result<any DrillOutcome, any Error>
       do { outcome = .success(try await run(on: cluster)) } catch { outcome = .failure(error) }
       if keeps {
-        notes("the cluster is kept: --data \(ShellWord.quoted(cluster.folder.path))")
+        notes("the cluster is kept:\(cluster.folder.dataFlag)")
       } else {
         cluster.remove(notes)
       }

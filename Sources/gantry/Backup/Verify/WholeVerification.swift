@@ -142,7 +142,7 @@ struct WholeVerification: Sendable {
     do { return try check() } catch { return [StoreOutcome(store, .failed, "\(error)")] }
   }
 
-  private var dataFlag: String { isUnrelated ? "" : " --data \(ShellWord.quoted(folder.path))" }
+  private var dataFlag: String { isUnrelated ? "" : folder.dataFlag }
 
   /// The master key of the users in a cluster without encryption.
   private var ownKey: MasterKeySource { .file(KeyFolder(of: folder).masterPath) }
