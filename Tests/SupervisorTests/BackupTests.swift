@@ -61,6 +61,22 @@ struct BackupTests {
     #expect(reasons(copy("home", 1...5) { $0.replicas = ["eu"] }, copy("newer", 1...6, in: "eu")).isEmpty)
   }
 
+  @Test func onlyTheCommandOfAnOmittedTableNamesTheFolder() {
+    func line(_ copies: ArchivedCopy...) -> String {
+      var recovery = TableRecovery()
+      recovery.dataFlag = " --data d"
+      var report = RecoveryReport(of: recovery)
+      report.omitted = OmittedTable.all(among: copies, chosen: [], at: nil)
+      #expect(report.json.contains("--data d") == report.text.contains("--data d"))
+      return String(report.text.prefix { $0 != "\n" })
+    }
+    let deleted = copy("deleted", 2...5) { $0.isDeleted = true }
+    let saved = line(deleted, copy("backup", 3...3) { $0.isBackup = true })
+    #expect(saved.contains("not in the archive. For the old one: gantry backup restore --region us --backup arn:"))
+    #expect(saved.hasSuffix(" --to t.old --data d"))
+    #expect(line(deleted).hasSuffix("not in the archive. It has no backup."))
+  }
+
   @Test func aListIsReadToItsLastPage() async throws {
     let names: [String] = try await AnswerPages.tableNames { (start: JSONValue) -> JSONValue in
       guard start == .null else { return .members(["TableNames": .array([start, .text("last")])]) }

@@ -14,8 +14,6 @@ struct ArchiveCheck {
   let topology: Topology
   let recovery: TableRecovery
   let read: ClusterRestore.ArchiveReader
-  /// The archive may still have users, the audit trail and PostgreSQL.
-  let hadNoTables: Bool
 
   /// Returns the archived tables that will not come back.
   func run(_ scope: RestoreScope) throws(CommandError) -> [Loss] {
@@ -33,7 +31,7 @@ struct ArchiveCheck {
       }
       if copies.last?.region != region { empty.append((region, archive)) }
     }
-    if copies.isEmpty, scope.isWhole, !hadNoTables {
+    if copies.isEmpty, scope.isWhole, !recovery.hadNoTables {
       let places = empty.map { ($0.archive.origin ?? $0.archive).description }.joined(separator: ", ")
       throw CommandError(
         "there is no archive with an intact table in \(places). Mount its disk, or correct the setting 'archive'. "

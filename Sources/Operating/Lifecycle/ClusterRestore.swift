@@ -60,8 +60,9 @@ package struct ClusterRestore: Sendable {
     let plan = try await RestorePlan(self, topology)
     try approve(plan.losses)
     await flushPostgres(plan)
-    if plan.isNew, plan.keepsRunning { try await stopRegions(plan.scope) }
-    if plan.isNew, !plan.keepsRunning { try await stopCluster(plan.scope) }
+    if plan.isNew {
+      if plan.keepsRunning { try await stopRegions(plan.scope) } else { try await stopCluster(plan.scope) }
+    }
     // The stop comes first. Otherwise it would put the discarded tables into an archive that is just taken over.
     try await BackgroundThread.run { try plan.owners.take(keepsID: !plan.isNew) }
     let stores = try await begin(plan)
@@ -69,12 +70,10 @@ package struct ClusterRestore: Sendable {
     let missing = MissingTables(topology, in: folder)
     let wasHeldUp = !missing.names.isEmpty
     var report = try await HTTPClient.during { try await fill(plan, up, missing, $0) }
-    report.add(stores, expectsUsers: plan.wasBackedUp && plan.scope.isWhole)
+    report.add(stores, expectsUsers: plan.recovery.wasBackedUp && plan.scope.isWhole)
     if !missing.names.isEmpty {
       report.lack(missing.names, advice: missing.advice, catalogue: plan.topology.documents?.table)
     }
-    report.hadNoTables = plan.hadNoTables
-    report.wasBackedUp = plan.wasBackedUp
     report.stores += plan.triggers.outcomes(hasNewTables: report.hasNewTables, restoredTimeMs: report.streamStartMs)
     report.isTrial = folder.isTrial
     report.endpoint = try ClusterDescription.load(folder)?.regions.first?.endpoint

@@ -19,8 +19,6 @@ struct RestorePlan: Sendable {
   let postgres: PostgresRestore
   /// Whether this run or an interrupted one restores PostgreSQL.
   let renewsPostgres: Bool
-  let wasBackedUp: Bool
-  let hadNoTables: Bool
   let admission: ArchiveAdmission
   /// The regions whose archive holds data. The others' stay empty, which tells that they never had a backup.
   let archivedNames: [String]
@@ -60,8 +58,6 @@ struct RestorePlan: Sendable {
     let archived = try await BackgroundThread.run {
       try FolderRestore(folder, topology, regions: names, timeMs: timeMs)
     }
-    wasBackedUp = archived.wasBackedUp
-    hadNoTables = archived.hadNoTables
     if !keepsRunning {
       try topology.requireKeptProtections(in: folder, archived: archived.protections, without: restore.waivers.names)
     }
@@ -76,8 +72,10 @@ struct RestorePlan: Sendable {
     var recovery = restore.recovery
     recovery.time = course.time
     recovery.dataFlag = folder.dataFlag
-    let omitted = try await Self.checkArchive(restore, topology, scope, recovery, hadNoTables: hadNoTables)
-    if restore.readArchive != nil || hadNoTables { recovery.needsArchive = false }
+    recovery.wasBackedUp = archived.wasBackedUp
+    recovery.hadNoTables = archived.hadNoTables
+    let omitted = try await Self.checkArchive(restore, topology, scope, recovery)
+    if restore.readArchive != nil || recovery.hadNoTables { recovery.needsArchive = false }
     self.recovery = recovery
 
     if isNew { losses += await BackgroundThread.run { scope.losses(comparing: restore.compareSources) } }
@@ -104,12 +102,11 @@ struct RestorePlan: Sendable {
   }
 
   private static func checkArchive(
-    _ restore: ClusterRestore, _ topology: Topology, _ scope: RestoreScope, _ recovery: TableRecovery, hadNoTables: Bool
+    _ restore: ClusterRestore, _ topology: Topology, _ scope: RestoreScope, _ recovery: TableRecovery
   ) async throws -> [Loss] {
     guard let read = restore.readArchive else { return [] }
     restore.progress("checking the archive")
-    let check = ArchiveCheck(
-      folder: restore.folder, topology: topology, recovery: recovery, read: read, hadNoTables: hadNoTables)
+    let check = ArchiveCheck(folder: restore.folder, topology: topology, recovery: recovery, read: read)
     return try await BackgroundThread.run { try check.run(scope) }
   }
 

@@ -19,6 +19,7 @@ package struct RecoveryReport: BackupReport {
     "A table that had neither point-in-time recovery nor a backup of its own is NOT restored. "
     + "A table made by a restore or an import starts with neither, unless the topology has 'backup: true'."
 
+  private let recovery: TableRecovery
   var tables: [Table] = []
   var omitted: [OmittedTable] = []
   /// Users and roles, as `user/NAME` and `role/NAME`.
@@ -34,12 +35,6 @@ package struct RecoveryReport: BackupReport {
   /// A line for each service that clients connect to.
   package var addresses: [String] = []
   package var isTrial = false
-  /// With `backup: true`, only a table that somebody has exempted lacks recovery.
-  package var wasBackedUp = false
-  /// See ``TableRecovery/dataFlag``.
-  var dataFlag = ""
-  /// The lost cluster had other stores, but no table to restore.
-  package var hadNoTables = false
   /// What has not started, such as the sink.
   package var warning: String?
   /// Why the documents are not all back.
@@ -51,6 +46,8 @@ package struct RecoveryReport: BackupReport {
   /// Users are missing for another reason than their key ring.
   var hasLostUsers = false
   private var lackedTables: String?
+
+  init(of recovery: TableRecovery) { self.recovery = recovery }
 
   package func has(_ table: String) -> Bool { tables.contains { $0.copy.table == table } }
 
@@ -73,7 +70,7 @@ package struct RecoveryReport: BackupReport {
   }
 
   /// Makes a printed command reach this cluster.
-  func addressed(_ command: String) -> String { command + dataFlag }
+  func addressed(_ command: String) -> String { command + recovery.dataFlag }
 
   private func reason(for table: OmittedTable) -> String {
     table.endsWithCommand ? addressed(table.reason) : table.reason
@@ -126,7 +123,7 @@ package struct RecoveryReport: BackupReport {
       return "no table can be restored to that time; repeat the command with a later --time, or without it"
     }
     if let lackedTables { return lackedTables }
-    guard tables.isEmpty, backups == 0, !hadNoTables else { return nil }
+    guard tables.isEmpty, backups == 0, !recovery.hadNoTables else { return nil }
     return omitted.isEmpty
       ? "the archive holds no table and no backup; check the setting `archive`" : "no table can be restored"
   }
@@ -145,7 +142,7 @@ package struct RecoveryReport: BackupReport {
     }
     lines.append("Backups listed: \(backups).")
     lines += damagedBackups.map { "The backup \($0) is damaged and is not listed." }
-    if !wasBackedUp { lines.append(Self.note) }
+    if !recovery.wasBackedUp { lines.append(Self.note) }
     lines += allStores.map(\.line)
     lines += addresses
     if let warning { lines.append(warning) }

@@ -16,6 +16,10 @@ package struct TableRecovery: Sendable {
   package var needsArchive = true
   /// What a printed command needs to reach the cluster, with a leading blank.
   package var dataFlag = ""
+  /// Whether the lost cluster had `backup: true`. Then only a table that somebody has exempted lacks recovery.
+  package var wasBackedUp = false
+  /// The lost cluster had no table to restore. The archive may still have users, the audit trail and PostgreSQL.
+  package var hadNoTables = false
 
   package init(time: BackupTime? = nil, usesBackups: Bool = true) {
     self.time = time
@@ -24,8 +28,7 @@ package struct TableRecovery: Sendable {
 
   /// - Parameter regions: a client for each region to restore. The other regions only refill global tables.
   package func run(_ regions: [BackupClient]) async throws -> RecoveryReport {
-    var report = RecoveryReport()
-    report.dataFlag = dataFlag
+    var report = RecoveryReport(of: self)
     let survey = try await RegionSurvey(regions, at: time)
     if needsArchive, survey.copies.isEmpty { throw Self.noArchive(of: regions.map(\.client.region)) }
     report.silentRegions = survey.silent.map { "\($0.region) (\($0.cause))" }
