@@ -34,7 +34,7 @@ struct ArchiveCheck {
     if copies.isEmpty, scope.isWhole, !recovery.hadNoTables {
       let places = empty.map { ($0.archive.origin ?? $0.archive).description }.joined(separator: ", ")
       throw CommandError(
-        "there is no archive with an intact table in \(places). Mount its disk, or correct the setting 'archive'. "
+        "there is no archive with an intact table in \(places). \(ArchiveOwnership.mountAdvice) "
           + "Do not run up, which would start an empty cluster; \(Self.advice)")
     }
     if recovery.needsArchive, let (region, archive) = empty.first(where: { !isUnused($0.archive) }) {

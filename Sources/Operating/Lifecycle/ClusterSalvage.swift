@@ -51,9 +51,7 @@ package struct ClusterSalvage: Sendable {
 
   /// Nil if the cluster's topology cannot be read any more.
   package func triggerGaps(in region: String) -> TriggerGaps? {
-    guard let source = try? ClusterState.load(folder)?.lastTopology,
-      let topology = try? Topology.load(source, for: folder)
-    else { return nil }
+    guard let topology = folder.lastTopology else { return nil }
     return TriggerGaps(topology.confined(to: folder), in: folder).only(in: [region])
   }
 

@@ -21,7 +21,7 @@ struct RestoreCourse {
   /// A restore that goes on keeps its time. Otherwise its stores would show different moments.
   init(_ restore: ClusterRestore, nodes: Nodes, surveys: [ArchiveSurvey]) throws(CommandError) {
     if nodes == .serving, surveys.contains(where: { $0.doubt != nil && $0.holdsData }) {
-      throw Self.refusal(
+      throw .refusal(
         "this cluster's tables would hide those in the other archive", "To replace them, add --discard-nodes.")
     }
     self.nodes = nodes
@@ -34,12 +34,12 @@ struct RestoreCourse {
     }
     let earlier = unfinished.timeMs.map { BackupTime(milliseconds: $0) }
     if resumes, asked != nil, asked != earlier {
-      throw Self.refusal(
+      throw .refusal(
         "a restore to another time is not finished",
         "To finish it, leave out --time. To begin anew, add --discard-nodes.")
     }
     if !resumes, asked == nil, earlier != nil {
-      throw Self.refusal(
+      throw .refusal(
         "a restore to an earlier time is not finished, so the archive's newest tables may not fit each other",
         "To finish it, add:\(unfinished.timeFlag)", "To take the newest tables all the same, add: --without restore")
     }
@@ -57,14 +57,10 @@ struct RestoreCourse {
     case .stopped: return !needsPostgres
     case .serving:
       guard time != nil, !needsPostgres else { return false }
-      throw Self.refusal(
+      throw .refusal(
         "the cluster serves its tables, so --time would not change them",
         "To take all stores back to that time, add --discard-nodes. Their present data stays on disk.",
         "To get one table as it was, see: gantry backup restore --help")
     }
-  }
-
-  private static func refusal(_ cause: String, _ advice: String...) -> CommandError {
-    CommandError((["\(cause); nothing was changed."] + advice).joined(separator: "\n  "))
   }
 }

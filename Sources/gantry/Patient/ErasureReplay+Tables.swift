@@ -11,7 +11,7 @@ extension ErasureReplay {
   /// Comes before `gantry backup restore`. Only its service can erase a patient from a catalogue, and none works on a copy.
   static func requireErasable(_ table: String, from source: RestoreSource, in folder: DataFolder?) async throws {
     if case .table(_, at: nil) = source { return }
-    guard let folder, let topology = lastTopology(of: folder) else { return }
+    guard let folder, let topology = folder.lastTopology else { return }
     let catalogues = topology.bucketOwners.map(\.table) + [topology.documents?.table].compactMap(\.self)
     guard catalogues.contains(source.tableName), !catalogues.contains(table) else { return }
     guard try await !entries(in: folder).isEmpty else { return }
@@ -95,11 +95,7 @@ extension ErasureReplay {
   }
 
   private static func isUsedByServices(_ table: String, in folder: DataFolder) -> Bool {
-    lastTopology(of: folder)?.neededTables.contains(table) == true
-  }
-
-  private static func lastTopology(of folder: DataFolder) -> Topology? {
-    (try? ClusterState.load(folder)).flatMap { try? Topology.load($0.lastTopology, for: folder) }
+    folder.lastTopology?.neededTables.contains(table) == true
   }
 }
 

@@ -22,6 +22,8 @@ package final class ArchiveOwnership: Sendable {
     var refusal: String?
   }
 
+  /// The first advice for an archive that is not at its place.
+  package static let mountAdvice = "Mount its disk, or correct the setting 'archive'."
   /// An owner that has not renewed its record for so long is lost.
   package static let silenceSeconds = 30
   /// How far the clocks of two machines may differ. S3 allows as much.
@@ -108,7 +110,7 @@ package final class ArchiveOwnership: Sendable {
 
   private var adoptionAdvice: String {
     let target = claimant.folder.map { "--data \(ShellWord.quoted($0))" } ?? "--config FILE"
-    return "Mount its disk, or correct the setting 'archive'. If it is lost, run: gantry backup adopt \(target)"
+    return "\(Self.mountAdvice) If it is lost, run: gantry backup adopt \(target)"
   }
 
   /// For a restore: waits for a verdict, and claims an archive that holds anything.

@@ -41,7 +41,7 @@ package struct ArchiveAdmission: Sendable {
     for region in topology.regions.map(\.name) {
       let mayLackArchive = waivers.lacksArchive && !topology.hasEmptyNodes(of: region, in: folder)
       do { surveys += try survey(region).map { [$0] } ?? [] } catch {
-        guard mayLackArchive else { throw refusal("\(error)", startAdvice(for: region, isLost: false)) }
+        guard mayLackArchive else { throw CommandError.refusal("\(error)", startAdvice(for: region, isLost: false)) }
       }
     }
     try requireIdentities(surveys)
@@ -66,14 +66,14 @@ package struct ArchiveAdmission: Sendable {
   func admitRestore(of regions: [String]) throws -> [ArchiveSurvey] {
     let surveys = try regions.compactMap { region in
       do { return try survey(region) } catch {
-        throw refusal("\(error)", "If a node still has its data, see: gantry cluster salvage --help")
+        throw CommandError.refusal("\(error)", "If a node still has its data, see: gantry cluster salvage --help")
       }
     }
     for survey in surveys {
       let isGivenUp = waivers.lacksArchive && !survey.holdsData
       if let doubt = survey.doubt, !isGivenUp, !takesOther(survey) {
         let advice = survey.holdsData ? Self.adviceToReplace(folder, topology.source) : Self.lostRegionAdvice
-        throw refusal(doubt, "Mount its disk, or correct the setting 'archive'.\n  \(advice)")
+        throw CommandError.refusal(doubt, ArchiveOwnership.mountAdvice, advice)
       }
       try requireStores(survey)
     }
@@ -113,12 +113,12 @@ package struct ArchiveAdmission: Sendable {
     for survey in surveys where !takesOther(survey) && !waivers.lacksArchive {
       guard let doubt = survey.doubt else { continue }
       let advice = startAdvice(for: survey.region, isLost: !survey.holdsData)
-      throw refusal(doubt, survey.holdsData ? "\(advice) \(Self.adviceToReplace(folder, topology.source))" : advice)
+      throw CommandError.refusal(doubt, survey.holdsData ? "\(advice) \(Self.adviceToReplace(folder, topology.source))" : advice)
     }
   }
 
   private func startAdvice(for region: String, isLost: Bool) -> String {
-    let repair = "Mount its disk, or correct the setting 'archive'."
+    let repair = ArchiveOwnership.mountAdvice
     if !isLost, topology.hasEmptyNodes(of: region, in: folder) {
       return "\(repair) The nodes have no data, so they start only if the archive is known to be empty."
     }
@@ -132,16 +132,16 @@ package struct ArchiveAdmission: Sendable {
     let hasBackedUp = folder.backsUp && (try? ClusterState.load(folder))?.isLoaded == true
     guard hasBackedUp, !folder.remembersArchive(of: survey.region), !waivers.takesOver else { return }
     guard try ArchiveOwnership(survey.archive)?.isUsed() == false else { return }
-    throw refusal(
+    throw CommandError.refusal(
       "this cluster has 'backup: true', but \(survey.place) is empty",
-      "Mount its disk, or correct the setting 'archive'. To begin a new archive there, add --take-over.")
+      "\(ArchiveOwnership.mountAdvice) To begin a new archive there, add --take-over.")
   }
 
   private func requireStores(_ survey: ArchiveSurvey) throws(CommandError) {
     let lacking = survey.lacking.filter { !waivers.names.contains($0.rawValue) }
     guard !lacking.isEmpty else { return }
     let flags = lacking.map { "--without \($0)" }.joined(separator: " ")
-    throw refusal(
+    throw CommandError.refusal(
       "the archive \(survey.place) lacks \(lacking.map(\.prefix).joined(separator: ", ")), which it had",
       "Put that back. If it is lost, add: \(flags)")
   }
@@ -150,7 +150,7 @@ package struct ArchiveAdmission: Sendable {
     guard let restore = survey.unfinished, !waivers.takesOver, !waivers.names.contains(Waivers.restore) else { return }
     var words = "restore --topology \(ShellWord.quoted(topology.source))\(restore.timeFlag)"
     if restore.step == .emptying { words += " --discard-nodes" }
-    throw refusal(
+    throw CommandError.refusal(
       "a restore of \(survey.region) is not finished",
       "To finish it, run:\n    \(folder.command(words))\n  To serve what it has restored, add: --without restore")
   }
@@ -159,16 +159,12 @@ package struct ArchiveAdmission: Sendable {
   private func requireNodes(_ survey: ArchiveSurvey) throws(CommandError) {
     guard survey.holdsData, !waivers.takesOver else { return }
     guard topology.hasEmptyNodes(of: survey.region, in: folder) else { return }
-    throw refusal(
+    throw CommandError.refusal(
       "the nodes have no data, but \(survey.place) holds the backup of a cluster",
       """
       To bring that cluster back, run:
           \(folder.command("restore --topology \(ShellWord.quoted(topology.source))"))
         To start empty, name another 'archive', or add --take-over. The new tables then hide the old ones from a restore.
       """)
-  }
-
-  private func refusal(_ cause: String, _ advice: String) -> CommandError {
-    CommandError("\(cause); nothing was changed.\n  \(advice)")
   }
 }

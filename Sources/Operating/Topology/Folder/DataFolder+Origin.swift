@@ -14,6 +14,12 @@ extension DataFolder {
     }
   }
 
+  /// The topology of the last start, as its file reads now. Nil if there was no start, or the file cannot be read any more.
+  package var lastTopology: Topology? {
+    guard let state = try? ClusterState.load(self) else { return nil }
+    return try? Topology.load(state.lastTopology, for: self)
+  }
+
   /// The archives that the settings of the cluster's nodes name. What lay in the folder's former place has come along.
   public var archives: [ArchiveSettings] {
     var found: [ArchiveSettings] = []
