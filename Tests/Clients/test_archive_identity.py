@@ -149,6 +149,7 @@ def test_a_cluster_of_an_earlier_release_begins_no_archive_on_a_mount_point(site
     (real.data / "archive-identity.us-east-1").unlink()
     archive.rename(tmp_path / "away")
     assert "is empty" in refused(real, *UP)
+    assert "is empty" in refused(real, *UP, "--without-archive")
     assert not archive.exists()
 
 

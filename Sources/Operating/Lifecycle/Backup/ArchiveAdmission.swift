@@ -40,18 +40,18 @@ package struct ArchiveAdmission: Sendable {
     var surveys: [ArchiveSurvey] = []
     for region in topology.regions.map(\.name) {
       let mayLackArchive = waivers.lacksArchive && !topology.hasEmptyNodes(of: region, in: folder)
-      do { surveys += try survey(region).map { [$0] } ?? [] } catch {
-        guard mayLackArchive else { throw CommandError.refusal("\(error)", startAdvice(for: region, isLost: false)) }
+      let expectsUse = !waivers.takesOver && hasEarlierBackup(of: region)
+      do { surveys += try survey(region, expectsUse: expectsUse).map { [$0] } ?? [] } catch {
+        guard mayLackArchive else { throw CommandError.refusal("\(error)", adviceForUnreachedArchive(of: region)) }
       }
     }
-    try requireIdentities(surveys)
+    for survey in surveys { try requireNoDoubt(survey) }
     let trusted = surveys.filter { $0.doubt == nil || takesOther($0) }
     let regions = trusted.map(\.region)
     let owners = OwnerCheck(folder, topology, regions: regions, takesOver: waivers.takesOver, progress: progress)
     if !waivers.takesOver { try owners.requireNoOther() }
     // A trial writes nothing to the real archive, so its start can do no harm there.
     for survey in trusted where !folder.isTrial {
-      try requireEarlierBackup(survey)
       try requireStores(survey)
       try requireFinishedRestore(survey)
       try requireNodes(survey)
@@ -73,7 +73,7 @@ package struct ArchiveAdmission: Sendable {
       let isGivenUp = waivers.lacksArchive && !survey.holdsData
       if let doubt = survey.doubt, !isGivenUp, !takesOther(survey) {
         let advice = survey.holdsData ? Self.adviceToReplace(folder, topology.source) : Self.lostRegionAdvice
-        throw CommandError.refusal(doubt, ArchiveOwnership.mountAdvice, advice)
+        throw CommandError.refusal(doubt.cause, ArchiveOwnership.mountAdvice, advice)
       }
       try requireStores(survey)
     }
@@ -91,13 +91,14 @@ package struct ArchiveAdmission: Sendable {
     try KeyFolder(of: folder).waiveAuthentication()
   }
 
+  private static let serveAdvice = "\(ArchiveOwnership.mountAdvice)\n  To serve without backups, add --without-archive."
   private static let lostRegionAdvice = "To get only the global tables back, add --without-archive."
 
   /// Nil with `archive: off`.
-  private func survey(_ region: String) throws(CommandError) -> ArchiveSurvey? {
+  private func survey(_ region: String, expectsUse: Bool = false) throws(CommandError) -> ArchiveSurvey? {
     guard let archive = topology.archive(of: region, in: folder) else { return nil }
     let result = BackgroundThread.result(within: .seconds(Self.patienceSeconds)) {
-      Result { try ArchiveSurvey(archive, of: region) }
+      Result { try ArchiveSurvey(archive, of: region, expectsUse: expectsUse) }
     }
     switch result {
     case .success(let survey): return survey
@@ -109,32 +110,36 @@ package struct ArchiveAdmission: Sendable {
   /// An empty place is never taken over, because a disk that is not mounted looks the same.
   private func takesOther(_ survey: ArchiveSurvey) -> Bool { waivers.takesOver && survey.holdsData }
 
-  private func requireIdentities(_ surveys: [ArchiveSurvey]) throws(CommandError) {
-    for survey in surveys where !takesOther(survey) && !waivers.lacksArchive {
-      guard let doubt = survey.doubt else { continue }
-      let advice = startAdvice(for: survey.region, isLost: !survey.holdsData)
-      throw CommandError.refusal(doubt, survey.holdsData ? "\(advice) \(Self.adviceToReplace(folder, topology.source))" : advice)
-    }
-  }
-
-  private func startAdvice(for region: String, isLost: Bool) -> String {
-    let repair = ArchiveOwnership.mountAdvice
-    if !isLost, topology.hasEmptyNodes(of: region, in: folder) {
-      return "\(repair) The nodes have no data, so they start only if the archive is known to be empty."
-    }
-    let serve = "\(repair)\n  To serve without backups, add --without-archive."
-    let adopt = "gantry backup adopt\(folder.dataFlag)"
-    return isLost ? "\(serve) If the archive is lost, then run:\n    \(adopt)" : serve
-  }
-
   /// A cluster of an earlier release remembers no archive. With `backup: true` it has written to one all the same.
-  private func requireEarlierBackup(_ survey: ArchiveSurvey) throws {
-    let hasBackedUp = folder.backsUp && (try? ClusterState.load(folder))?.isLoaded == true
-    guard hasBackedUp, !folder.remembersArchive(of: survey.region), !waivers.takesOver else { return }
-    guard try ArchiveOwnership(survey.archive)?.isUsed() == false else { return }
-    throw CommandError.refusal(
-      "this cluster has 'backup: true', but \(survey.place) is empty",
-      "\(ArchiveOwnership.mountAdvice) To begin a new archive there, add --take-over.")
+  private func hasEarlierBackup(of region: String) -> Bool {
+    guard folder.backsUp, !folder.remembersArchive(of: region) else { return false }
+    return (try? ClusterState.load(folder))?.isLoaded == true
+  }
+
+  private func requireNoDoubt(_ survey: ArchiveSurvey) throws(CommandError) {
+    guard let doubt = survey.doubt else { return }
+    switch doubt {
+    case .identity:
+      if takesOther(survey) || waivers.lacksArchive { return }
+      throw .refusal(doubt.cause, survey.holdsData ? adviceForOtherArchive(of: survey.region) : adviceForEmptyPlace)
+    case .unused:
+      // `--without-archive` does not waive this. Nodes that remember no archive would begin one on the mount point.
+      throw .refusal(doubt.cause, "\(ArchiveOwnership.mountAdvice) To begin a new archive there, add --take-over.")
+    }
+  }
+
+  private func adviceForUnreachedArchive(of region: String) -> String {
+    guard topology.hasEmptyNodes(of: region, in: folder) else { return Self.serveAdvice }
+    return "\(ArchiveOwnership.mountAdvice) The nodes have no data, so they start only if the archive is known to "
+      + "be empty."
+  }
+
+  private func adviceForOtherArchive(of region: String) -> String {
+    "\(adviceForUnreachedArchive(of: region)) \(Self.adviceToReplace(folder, topology.source))"
+  }
+
+  private var adviceForEmptyPlace: String {
+    "\(Self.serveAdvice) If the archive is lost, then run:\n    gantry backup adopt\(folder.dataFlag)"
   }
 
   private func requireStores(_ survey: ArchiveSurvey) throws(CommandError) {
