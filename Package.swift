@@ -279,8 +279,8 @@ let package = Package(
     target(
       "Radiology/Records",
       uses: [
-        "Bytes", "Client", "Digests", "Environment", "HL7", "Items", "OS", "ObjectStores", "Streams", "Tables",
-        "TimeZones", logging,
+        "Bytes", "Client", "Digests", "Environment", "HL7", "Items", "OS", "ObjectStores", "ServiceKit", "Streams",
+        "Tables", "TimeZones", logging,
       ]),
     target(
       "Radiology/ImageKit",

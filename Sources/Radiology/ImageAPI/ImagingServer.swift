@@ -77,10 +77,7 @@ package final class ImagingServer: Sendable {
     DocumentProbes.add(images.index.catalogue, to: health)
     try DocumentProbes.add(store: settings.documents, http: service.http, isVital: true, to: health)
     if let table = settings.orders {
-      health.add("index", "the table \(table)") {
-        guard let need = await OrderIndexes.need(of: table, at: service.client, for: .scanner) else { return }
-        throw ServiceHealth.Failure(need)
-      }
+      OrderIndexes.addCheck(of: table, at: service.client, for: .scanner, to: health)
     }
   }
 

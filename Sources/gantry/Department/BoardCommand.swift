@@ -60,10 +60,7 @@ struct BoardCommand: ParsableCommand {
     let search = try BoardSearch(settings, registry: &process.registry, logger: process.logger)
     search?.upkeep.start()
     process.health.add("table", "the stream of \(settings.table)") { _ = try await service.stream(of: settings.table) }
-    process.health.add("index", "the table \(settings.table)") {
-      guard let need = await OrderIndexes.need(of: settings.table, at: service.client, for: .board) else { return }
-      throw ServiceHealth.Failure(need)
-    }
+    OrderIndexes.addCheck(of: settings.table, at: service.client, for: .board, to: process.health)
     let started = Mutex<BoardServer?>(nil)
     try process.run {
       started.withLock { $0?.isReady == true }

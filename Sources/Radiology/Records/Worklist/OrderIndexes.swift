@@ -1,5 +1,6 @@
 package import Client
 internal import Items
+package import ServiceKit
 
 /// The indexes that a table has for orders. They are found by their keys, since sites name them as they like.
 package struct OrderIndexes: Sendable {
@@ -37,13 +38,15 @@ package struct OrderIndexes: Sendable {
     byModality = OrderIndex.byModality.counterpart(in: description).flatMap { $0.hasAllAttributes ? $0 : nil }
   }
 
-  /// For a health check: ``Missing/need``, or nil. Other checks tell of a table that does not answer.
-  package static func need(of table: String, at client: DynamoClient, for reader: Reader) async -> String? {
-    do {
-      _ = try await OrderIndexes(of: table, at: client, for: reader)
-      return nil
-    } catch {
-      return (error as? Missing)?.need
+  /// Adds the check `index`, which fails while the reader cannot work on the table.
+  package static func addCheck(
+    of table: String, at client: DynamoClient, for reader: Reader, to health: ServiceHealth
+  ) {
+    health.add("index", "the table \(table)") {
+      do { _ = try await OrderIndexes(of: table, at: client, for: reader) } catch {
+        // Other checks tell of a table that does not answer.
+        if let missing = error as? Missing { throw ServiceHealth.Failure(missing.need) }
+      }
     }
   }
 }
