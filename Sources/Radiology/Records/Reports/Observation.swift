@@ -1,7 +1,7 @@
 /// A piece of a report that a correction can replace by itself.
-struct Observation: Equatable {
+package struct Observation: Equatable, Sendable {
   /// The raw values are stored.
-  enum Role: String {
+  package enum Role: String, Sendable {
     /// The whole report as one text.
     case report
     case findings

@@ -82,12 +82,15 @@ struct ChartReport {
 
   /// Also says which section a partial correction has left as it was.
   private static func notice(of item: Report, versions: [VersionItem]) -> String? {
-    func lastPlace(_ isMeant: (String?) -> Bool) -> Int? {
-      versions.inCountingOrder.lastIndex { $0.observations.contains { isMeant($0.role) } }
-    }
     guard let notice = item.words(\.reportNotice) else { return nil }
-    guard notice.contains("Partly corrected"), let impression = lastPlace({ $0 == "impression" }),
-      let findings = lastPlace({ !["impression", "addendum", "background"].contains($0) }), findings != impression
+    guard notice.contains("Partly corrected") else { return notice }
+    let ordered = versions.inCountingOrder
+    func lastPlace(_ isMeant: (Observation.Role?) -> Bool) -> Int? {
+      ordered.lastIndex { $0.observations.contains { isMeant(Observation.Role(rawValue: $0.role ?? "")) } }
+    }
+    let besideFindings: [Observation.Role?] = [.impression, .addendum, .background]
+    guard let impression = lastPlace({ $0 == .impression }),
+      let findings = lastPlace({ !besideFindings.contains($0) }), findings != impression
     else { return notice }
     return "\(notice) \(findings < impression ? Revisions.olderFindings : Revisions.olderImpression)"
   }
