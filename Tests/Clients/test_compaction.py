@@ -84,6 +84,7 @@ def test_deleted_items_leave_the_files_and_their_space_returns(site):
     report = json.loads(done.stdout)
     assert [node["name"] for node in report["nodes"]] == ["n1", "n2", "n3"]
     assert report["remains"] == [{"place": "streams", "region": "us-east-1", "tables": ["streamed"]}]
+    assert f"run: gantry cluster compact --data {data.resolve()}\n" in site.text("cluster", "compact")
 
     gantry("cluster", "kill", "n2", "--data", str(data))
     refused = compact(data)

@@ -143,6 +143,7 @@ def test_an_emptied_place_fails_until_it_is_refilled(site, place, restarts):
         site.run("cluster", "stop", "documents")
         site.run("cluster", "start", "documents")
     until(lambda: f"({place}) has lost documents" in problems(site))
+    assert f"run: gantry documents repair --data {site.data.resolve()})" in problems(site)
     check = "tier-STANDARD" if "tier" in place else "archive"
     assert f'gantry_health_problem{{check="{check}-contents"}} 1' in scrape(site, "documents")[1]
     expect_unready(site, "documents")

@@ -22,6 +22,7 @@ public struct ClusterCompaction: Sendable {
     let nodes = try await reader.read(checksums: false).processes.filter { $0.described.role == .node }
     return try await HTTPClient.during { (http) async throws(CommandError) in
       var report = CompactionReport()
+      report.command = reader.folder?.command("compact")
       let before = try await settled(nodes, http)
       // Asked afterwards, so that they cover what has reached the indexes.
       let commits = try await ask(nodes, http).mapValues(\.commits)

@@ -15,9 +15,15 @@ public struct CompactionReport: Encodable, Sendable {
     var tables: [String]
   }
 
+  private enum CodingKeys: String, CodingKey { case nodes, remains }
+
   var nodes: [Node] = []
   var remains: [Remainder] = []
+  /// Repeats the compaction. Nil unless the cluster is local.
+  var command: String?
 
+  /// The places whose meaning says to compact again.
+  private static let passingPlaces = ["streams", "indexes", "splits"]
   private static let meanings = [
     "streams": "stream records, until they expire; compact again then",
     "indexes": "global indexes that were catching up; compact again in a pause of the writes",
@@ -45,6 +51,9 @@ public struct CompactionReport: Encodable, Sendable {
     lines.append(remains.isEmpty ? "No shard file or journal holds deleted data." : "Deleted data may still lie in:")
     lines += remains.map {
       "  \(Self.meanings[$0.place] ?? $0.place) (\($0.region): \($0.tables.joined(separator: ", ")))"
+    }
+    if let command, remains.contains(where: { Self.passingPlaces.contains($0.place) }) {
+      lines.append("To compact again, run: \(command)")
     }
     lines.append("Archives, exports, audit logs, mirrors, data.discarded-* and free disk blocks were not changed.")
     return lines.joined(separator: "\n")

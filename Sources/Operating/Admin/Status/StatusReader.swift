@@ -217,7 +217,9 @@ public struct StatusReader: Sendable {
     await answers(processes) { endpoint in
       // The process itself waits for its probes.
       let response = try? await http.get("/health", from: endpoint, timeoutMs: 2 * Self.askTimeoutMs)
-      return response.flatMap { try? JSONCoding.decode(HealthReport.self, from: $0.body) }
+      let report = response.flatMap { try? JSONCoding.decode(HealthReport.self, from: $0.body) }
+      guard let folder else { return report }
+      return report?.addressed(to: folder)
     }
   }
 
