@@ -310,6 +310,18 @@ def test_what_cannot_take_effect_is_refused(clinic: Clinic, tmp_path: pathlib.Pa
     assert "would encrypt nothing" in answer["Error"]["Message"]
 
 
+@pytest.mark.parametrize("is_encrypted", [True, False])
+def test_without_archive_and_audit_the_nodes_tell_of_encryption(tmp_path: pathlib.Path, is_encrypted: bool) -> None:
+    topology = TOPOLOGY + "archive: off\n" + ("encryption: generated\n" if is_encrypted else "")
+    with running_cluster(tmp_path, topology) as local:
+        ann = Clinic(Cluster(local.data)).ann
+        answer = outcome(ann.update_table, **CHARTS, SSESpecification={"Enabled": True})
+        if is_encrypted:
+            assert not code(answer), answer
+        else:
+            assert "would encrypt nothing" in answer["Error"]["Message"]
+
+
 def test_the_policies_of_the_packages_can_take_effect() -> None:
     gantry("policy", "check", *map(str, (ROOT / "deploy/policies").glob("*.json")))
 

@@ -176,7 +176,7 @@ public struct CoordinatorProcess {
     do {
       return try EdgeServer.start(
         configuration, group: group, clock: lanes.regionClock, registry: &registry,
-        controlPlane: ProtectionCheck(settings, laterKey: archiveKeyInFile, next: control),
+        controlPlane: ProtectionCheck(settings, path: path, laterKey: archiveKeyInFile, next: control),
         regions: regions, interceptor: lanes.interceptor, tracer: spans, makeGate: access?.makeGate, tls: tls?.api,
         onFull: {
           logger.warning(

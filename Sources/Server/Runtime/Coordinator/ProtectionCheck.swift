@@ -1,6 +1,7 @@
 import DataAPI
 import HTTPServer
 import Items
+internal import OS
 import Settings
 import TableAPI
 
@@ -13,16 +14,26 @@ struct ProtectionCheck: ControlResponder {
   private let isForTests: Bool
   private let isEncrypted: @Sendable () -> Bool
 
+  /// - Parameter path: the file of the settings.
   /// - Parameter laterKey: gives the archive's key if the cluster was encrypted after this process began.
   init(
-    _ settings: CoordinatorSettings, laterKey: @escaping @Sendable () -> MasterKeySource?, next: any ControlResponder
+    _ settings: CoordinatorSettings, path: String?, laterKey: @escaping @Sendable () -> MasterKeySource?,
+    next: any ControlResponder
   ) {
     self.next = next
     hasUsers = settings.authentication.isRequired
     isForTests = !settings.authentication.isRequired && !settings.backsUp
-    // A coordinator does not see the nodes' settings. In an encrypted cluster, its own stores have a key too.
+    // On several hosts, a coordinator does not see the nodes' settings. But its own stores have a key too.
     let hasKey = settings.archive?.encryption != nil || settings.audit?.encryption != nil
-    isEncrypted = { hasKey || laterKey() != nil }
+    let folder = ArchiveClaimant(cluster: settings.cluster, nodes: settings.nodes, settingsPath: path).folder
+    isEncrypted = { hasKey || laterKey() != nil || Self.hasEncryptedNodes(in: folder) }
+  }
+
+  /// For a local cluster without archive and audit. The files are read each time, because a conversion changes them.
+  private static func hasEncryptedNodes(in folder: String?) -> Bool {
+    guard let folder else { return false }
+    let nodes = Files.names(in: folder).compactMap { try? NodeSettings.load(path: "\(folder)/\($0)/settings.yaml") }
+    return !nodes.isEmpty && nodes.allSatisfy { $0.encryption != nil }
   }
 
   func run(_ body: UnsafeBufferPointer<UInt8>, host: String?, _ exchange: Exchange) throws(APIError) {
