@@ -1,6 +1,8 @@
 import Environment
 import Glibc
+import HL7
 import Items
+import Synchronization
 import Testing
 
 @testable import Records

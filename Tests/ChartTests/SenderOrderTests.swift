@@ -1,4 +1,4 @@
-import Items
+import Synchronization
 import Testing
 
 @testable import Records
