@@ -208,7 +208,8 @@ private struct ChartModel {
   }
 
   func check() throws {
-    #expect(department.all(Order.self).count == examinations.count, run)
+    #expect(department.all(Order.self).count { $0.closedCopyOf == nil } == examinations.count, run)
+    #expect(department.doubts.allSatisfy { $0 == .withoutImages }, run)
     for examination in examinations { try check(examination) }
     let charges = department.all(Charge.self)
     #expect(Set(charges.map(\.id)).count == charges.count, run)
@@ -234,14 +235,16 @@ private struct ChartModel {
     checkBill(of: order, examination)
   }
 
-  /// Only the owner owes something, and that once. It has the right code, or the report says that it has not.
+  /// Only the owner owes something, and that once, under the right code. Each entry's order is its own patient's.
   private func checkBill(of order: Order, _ examination: Examination) {
+    let orders = department.all(Order.self).filter { $0.id == order.id || $0.closedCopyOf == order.id }
     var owed: [[String?]: Int] = [:]
-    for charge in department.all(Charge.self) where charge.orderId == order.id {
+    for charge in department.all(Charge.self) {
+      guard let own = orders.first(where: { $0.id == charge.orderId }) else { continue }
+      #expect(own.patientID == charge.patientID, run)
       owed[[charge.patientID, charge.procedureCode], default: 0] += charge.printed(\.chargeAmount) == "120.5" ? 1 : -1
     }
-    let isFlagged = department.notices(examination.number).contains("Check the bill")
-    let code = isFlagged == (examination.side == "left") ? "right" : "left"
+    let code = examination.side
     #expect(owed.filter { $0.value != 0 } == (examination.text == nil ? [:] : [[order.patientID, code]: 1]), run)
   }
 }

@@ -18,7 +18,7 @@ import Testing
     try await department.report("1", for: ada, "Tear.", as: "C", on: procedure.joined(separator: "^"))
     let code = procedure[0].isEmpty ? "KNEEL" : procedure[0]
     #expect(ordered == [code, "Knee right"] && department.storedReport("1")?.reportedProcedure == "Knee right")
-    #expect(department.bill(of: ada) == ["\(code) 120.5"])
+    #expect(department.owed(by: ada) == ["\(code) 120.5"])
     #expect(department.notices("1") == ["Procedure corrected"])
   }
 
@@ -38,15 +38,27 @@ import Testing
     #expect(department.bill(of: ada) == ["KNEER 120.5"])
   }
 
-  @Test func aPaidChargeIsFlaggedUntilTheSenderCorrectsIt() async throws {
+  @Test func aPaidChargeIsCreditedOnceAlsoIfTheSenderCorrectsItToo() async throws {
     try await department.report("1", for: ada, "Tear.")
     department.payAll()
-    let warnings = try await department.report("1", for: ada, "Tear.", as: "C", on: "KNEER^Knee right")
-    #expect(warnings.contains { $0.contains("already billed") } && department.bill(of: ada) == ["KNEEL 120.5"])
-    #expect(department.notices("1") == ["Procedure corrected", "Check the bill"])
+    try await department.report("1", for: ada, "Tear.", as: "C", on: "KNEER^Knee right")
+    #expect(department.bill(of: ada) == ["KNEEL -120.5", "KNEEL 120.5", "KNEER 120.5"])
+    #expect(department.all(Charge.self).filter { $0.paymentStatus == "PAID" }.map(\.procedureCode) == ["KNEEL"])
     try await department.post("7", "CD", "120.50", code: "KNEEL", to: "1", of: ada)
     try await department.post("8", "CG", "120.50", code: "KNEER", to: "1", of: ada)
     #expect(department.bill(of: ada) == ["KNEEL -120.5", "KNEEL 120.5", "KNEER 120.5"])
+    #expect(department.notices("1") == ["Procedure corrected"])
+  }
+
+  @Test func aSendersChargeIsFlaggedUntilTheSenderCorrectsIt() async throws {
+    try await department.report("1", for: ada, "Tear.")
+    try await department.post("6", "CG", "120.50", code: "KNEEL", to: "1", of: ada)
+    try await department.report("1", for: ada, "Tear.", as: "C", on: "KNEER^Knee right")
+    #expect(department.bill(of: ada) == ["KNEEL 120.5"] && department.doubts == [.billedOtherwise])
+    #expect(department.notices("1") == ["Procedure corrected", "Check the bill"])
+    try await department.post("7", "CD", "120.50", code: "KNEEL", to: "1", of: ada)
+    try await department.post("8", "CG", "120.50", code: "KNEER", to: "1", of: ada)
+    #expect(department.owed(by: ada) == ["KNEER 120.5"] && department.doubts == [])
     #expect(department.notices("1") == ["Procedure corrected"])
   }
 
@@ -63,7 +75,7 @@ import Testing
     #expect(warnings.contains { $0.hasPrefix("OBR-4") } && department.notices("1") == ["Another procedure"])
     try await department.send("ORM^O01", ada, "ORC|XO||1", Department.request("1", procedure))
     #expect(department.notices("1") == ["Procedure corrected"])
-    #expect(department.bill(of: ada) == ["\(procedure.prefix(5)) 120.5"])
+    #expect(department.owed(by: ada) == ["\(procedure.prefix(5)) 120.5"])
   }
 
   @Test func theCodesOfAReportingSystemStayOutOfTheBill() async throws {

@@ -151,6 +151,17 @@ final class Department {
     return charges.map { "\($0.procedureCode ?? "") \($0.printed(\.chargeAmount) ?? "")" }.sorted()
   }
 
+  /// The same, without the entries that a credit has undone.
+  func owed(by visitor: Visitor) -> [String] {
+    var open = bill(of: visitor)
+    while let credit = open.firstIndex(where: { $0.contains(" -") }),
+      let charge = open.firstIndex(of: open[credit].replacing(" -", with: " "))
+    {
+      open = open.indices.filter { $0 != credit && $0 != charge }.map { open[$0] }
+    }
+    return open
+  }
+
   /// The kinds of all open doubts. It checks that orders and profiles list the same ones.
   var doubts: [DoubtKind] {
     let open = all(Doubt.self).filter(\.isOpen)

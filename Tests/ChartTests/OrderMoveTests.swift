@@ -23,7 +23,8 @@ import Testing
 
   @Test func aVisitMovesWithAllThatBelongsToIt() async throws {
     #expect(try await department.move("1", from: wrong, to: right) == [])
-    #expect(kinds(of: wrong) == [.charge, .charge, .encounter, .order, .patient])
+    #expect(kinds(of: wrong) == [.charge, .charge, .encounter, .order, .order, .patient])
+    #expect(department.all(Order.self).compactMap(\.closedCopyOf) == [department.order("1")?.id])
     #expect(kinds(of: right) == [.charge, .encounter, .images, .order, .patient, .report, .study, .version])
     #expect(department.notices("1") == ["Moved"])
     #expect(try await department.move("1", from: wrong, to: right).first?.contains("nothing is moved") == true)

@@ -149,10 +149,9 @@ struct PerformedStepTests {
             }
           }
           let isCancelled = ["CA", "DC"].contains(messages[1])
-          let bills = isCancelled ? [[], ["KNEEL -120.5", "KNEEL 120.5"]] : [["KNEEL 120.5"]]
           #expect(site.order("7")?.orderStatus == (isCancelled ? .cancelled : .completed))
-          #expect(bills.contains(site.bill(of: ada)), "\(begin) \(end) \(images)")
-          #expect(site.notices("7") == [])
+          #expect(site.owed(by: ada) == (isCancelled ? [] : ["KNEEL 120.5"]), "\(begin) \(end) \(images)")
+          #expect(site.notices("7") == [] && site.doubts == [])
         }
       }
     }

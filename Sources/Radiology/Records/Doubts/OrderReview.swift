@@ -26,6 +26,9 @@ struct OrderReview {
       if details.hasUnknownPriority { try await doubts.raise(.unknownPriority) }
       let isUnknown = !OrderModality.isKnown(order.modality ?? "")
       try await doubts.keep(.unknownModality, while: isUnknown, detail: order.modality)
+      if isUnknown, order.modality != before.modality {
+        change.warn("OBR-24: the modality is unknown; only a device that asks for this code gets the order")
+      }
     } else if !isOpen {
       for kind in [DoubtKind.unknownPriority, .unknownModality] { try await doubts.close(kind) }
     }
@@ -71,9 +74,13 @@ struct OrderReview {
     let namesSeveral = OrderSide.namesSeveral(order.laterality, beside: order.procedureDescription)
     let detail = [order.procedureDescription, order.laterality].compactMap(\.self).joined(separator: "; ")
     try await doubts.keep(.severalSides, while: namesSeveral && !isCancelled, detail: detail)
+    if namesSeveral, order.laterality != before.laterality {
+      change.warn("OBR-46: the order names several sides; the worklist shows them all")
+    }
     if order.laterality != nil || ProcedureName(order).namesSide || isCancelled {
       try await doubts.close(.lostSide)
     } else if let side = before.laterality, before.procedureCode != order.procedureCode {
+      change.warn("OBR-46: the new procedure has no side; send it again if it still holds")
       try await doubts.raise(.lostSide, detail: side)
     }
   }
