@@ -284,8 +284,8 @@ let package = Package(
     target(
       "Radiology/Records",
       uses: [
-        "Bytes", "Client", "Digests", "Environment", "HL7", "ImageKit", "Items", "OS", "ObjectStores", "Streams",
-        "Tables", "TimeZones", logging,
+        "Bytes", "Client", "Digests", "Environment", "HL7", "ImageKit", "ItemFiles", "Items", "OS", "ObjectStores",
+        "Streams", "Tables", "TimeZones", logging,
       ]),
     target(
       "Radiology/DepartmentKit", uses: ["Cache", "ImageKit", "OS", "ServiceKit", "Settings", "TimeZones"],

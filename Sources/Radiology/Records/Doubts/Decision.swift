@@ -20,6 +20,18 @@ extension Decision {
   /// Its sort keys begin with the time.
   package static let partition = "HL7#DECISIONS"
 
+  package static let columns = listed.map(\.name)
+  private static let listed = [schema.decidedAt, schema.decidedBy, schema.action, schema.subject, schema.subjectKind]
+
+  /// The ``columns`` of all entries, or of those about one subject. Oldest first.
+  package static func list(about subject: String?, in table: RecordTable) async throws -> [[String]] {
+    var rows: [[String]] = []
+    try await table.forEach(in: partition) { item in
+      if subject == nil || Decision(item).subject == subject { rows.append(listed.map { item.text($0) ?? "" }) }
+    }
+    return rows
+  }
+
   /// A new entry. It belongs into the transaction that carries the decision out.
   static func entry(_ action: String, of subject: String, kind: String, by person: String) -> RecordItem {
     let time = HL7Time.now.preciseISO

@@ -7,8 +7,8 @@ package struct IdentityConflict: Sendable {
     let schema = ConflictItem.schema
     return [schema.id, schema.receivedAt, schema.sender, schema.controlId, schema.patient, schema.otherPatient]
   }()
-  private static let entityType = "IDENTITY_CONFLICT"
-  private static let partition = "HL7#CONFLICTS"
+  static let kind = "IDENTITY_CONFLICT"
+  static let partition = "HL7#CONFLICTS"
 
   private let key: RecordKey
 
@@ -21,7 +21,7 @@ package struct IdentityConflict: Sendable {
     guard conflict.dismissedAt == nil else { return }
     change.warn("\(place): an identifier belongs to another patient; see gantry hl7 conflicts")
     guard conflict.isBlank else { return }
-    change.envelope.describe(in: conflict, as: entityType)
+    change.envelope.describe(in: conflict, as: kind)
     conflict.list(patient, beside: other)
   }
 
@@ -29,7 +29,7 @@ package struct IdentityConflict: Sendable {
   static func note(_ patient: Patient, sharingNumberWith other: Patient, in table: RecordTable) async throws {
     let conflict = ConflictItem(try await table.get(key(patient, other)))
     guard conflict.isBlank else { return }
-    conflict.entityType = entityType
+    conflict.entityType = kind
     conflict.receivedAt = HL7Time.now.iso
     conflict.list(patient, beside: other)
     try await table.commit([conflict.item])
@@ -50,10 +50,11 @@ package struct IdentityConflict: Sendable {
   }
 
   /// The item stays, so that the next message does not list the pair again.
-  package func dismiss(in table: RecordTable) async throws {
+  package func dismiss(in table: RecordTable, by person: String) async throws {
     let conflict = ConflictItem(try await table.get(key))
+    guard conflict.exists, conflict.dismissedAt == nil else { return }
     conflict.dismissedAt = HL7Time.now.iso
-    try await table.commit([conflict.item])
+    try await table.commit([conflict.item, Decision.entry("dismiss", of: key.sort, kind: Self.kind, by: person)])
   }
 }
 

@@ -9,7 +9,8 @@ package struct KeptMessage: Sendable {
     let schema = KeptItem.schema
     return [schema.id, schema.receivedAt, schema.sender, schema.controlId, schema.event, schema.answer, schema.fault]
   }()
-  private static let partition: String = "HL7#KEPT"
+  static let partition: String = "HL7#KEPT"
+  static let kind = "KEPT_MESSAGE"
 
   package let id: String
   package let bytes: [UInt8]
@@ -27,7 +28,7 @@ package struct KeptMessage: Sendable {
 
   static func fill(_ item: KeptItem, _ envelope: MessageEnvelope, _ fault: HL7Fault, _ bucket: DocumentBucket?) {
     // A repeat keeps its place in the order of arrival.
-    if item.isBlank { envelope.describe(in: item, as: "KEPT_MESSAGE") }
+    if item.isBlank { envelope.describe(in: item, as: kind) }
     item[\.id] = envelope.id
     item.answer = fault.answer
     item.fault = fault.description
@@ -54,10 +55,21 @@ package struct KeptMessage: Sendable {
     return KeptMessage(id: id, bytes: bytes, isWhole: bytes.count == item.length, bucket: item.bucket)
   }
 
-  package func discard(from table: RecordTable) async throws {
+  /// - Parameter person: nil if a correction has taken its place. That has an audit entry of its own.
+  package func discard(from table: RecordTable, by person: String?) async throws {
     let item: RecordItem = try await table.get(Self.key(id))
     item.delete()
-    if item.isChanged { try await table.commit([item]) }
+    let entry = person.map { Decision.entry("dismiss", of: id, kind: Self.kind, by: $0) }
+    if item.isChanged { try await table.commit([item, entry].compactMap(\.self)) }
+  }
+
+  /// Writes the audit entry of an attempt to apply it. This comes first, so that no interruption can lose the entry.
+  package func noteResend(as decision: IdentityDecision?, isCorrected: Bool, by person: String, in table: RecordTable)
+    async throws
+  {
+    let identity = decision.map { $0 == .samePatient ? "-same-patient" : "-new-patient" } ?? ""
+    let action = "resend\(isCorrected ? "-corrected" : "")\(identity)"
+    try await table.commit([Decision.entry(action, of: id, kind: Self.kind, by: person)])
   }
 }
 

@@ -18,8 +18,13 @@ package struct StudyReview: Sendable {
     ]
 
   private let table: RecordTable
+  private let person: String
 
-  package init(_ table: RecordTable) { self.table = table }
+  /// - Parameter person: is named in the audit entry of each decision.
+  package init(_ table: RecordTable, by person: String = "unknown") {
+    self.table = table
+    self.person = person
+  }
 
   /// Oldest first.
   package func list(_ columns: [String]) async throws -> [[String]] {
@@ -45,7 +50,7 @@ package struct StudyReview: Sendable {
     }
     if Self.namesStep(study) { return try await assign(step: study, to: numbers, of: patient, isForced: isForced) }
     var name = ""
-    try await decide(study) { change in
+    try await decide(isForced ? "assign-forced" : "assign", study: study) { change in
       let (orders, profile) = try await find(numbers, of: patient, in: change.set)
       name = Self.name(of: profile)
       if change.status == .joined {
@@ -68,7 +73,9 @@ package struct StudyReview: Sendable {
   package func accept(_ series: String) async throws -> String {
     guard Self.namesSeries(series) else { throw CommandError("this id names no series; a study needs --assign") }
     var name = ""
-    try await decide(series: series, as: \.acceptedLabels) { name = try await $0.patient().map(Self.name) ?? "" }
+    try await decide("accept", series: series, as: \.acceptedLabels) {
+      name = try await $0.patient().map(Self.name) ?? ""
+    }
     return name
   }
 
@@ -77,9 +84,9 @@ package struct StudyReview: Sendable {
   package static func namesStep(_ id: String) -> Bool { StepDoubt.isNamed(by: id) }
 
   package func dismiss(_ study: String) async throws {
-    if Self.namesStep(study) { return try await decide(step: study) { doubt, _ in try await doubt.close() } }
-    if Self.namesSeries(study) { return try await decide(series: study, as: \.dismissedLabels) }
-    try await decide(study) { change in
+    if Self.namesStep(study) { return try await decide("dismiss", step: study) { doubt, _ in try await doubt.close() } }
+    if Self.namesSeries(study) { return try await decide("dismiss", series: study, as: \.dismissedLabels) }
+    try await decide("dismiss", study: study) { change in
       if change.status == .joined { throw Self.isJoined }
       try await change.withdraw()
       change.study.matchStatus = .dismissed
@@ -92,11 +99,11 @@ package struct StudyReview: Sendable {
   package func undo(_ study: String) async throws -> String? {
     if Self.namesStep(study) { throw CommandError("a decision about a step is final; a message can cancel its order") }
     if Self.namesSeries(study) {
-      try await decide(series: study, as: nil)
+      try await decide("undo", series: study, as: nil)
       return nil
     }
     var joined: String?
-    try await decide(study) { change in
+    try await decide("undo", study: study) { change in
       change.study.refusedOrders += change.study.orderIDs.map { RefusedOrder([\.orderId: $0]) }
       if change.status != .review { try await change.withdraw() }
       try await change.match()
@@ -115,7 +122,7 @@ package struct StudyReview: Sendable {
   {
     if numbers.isEmpty { throw CommandError("a step needs --order") }
     var name = ""
-    try await decide(step: id) { doubt, set in
+    try await decide(isForced ? "assign-forced" : "assign", step: id) { doubt, set in
       let (orders, profile) = try await find(numbers, of: patient, in: set)
       name = Self.name(of: profile)
       if orders.contains(where: { $0.orderStatus == .cancelled }) {
@@ -129,7 +136,9 @@ package struct StudyReview: Sendable {
     return name
   }
 
-  private func decide(step id: String, _ body: (StepDoubt, WorkingSet) async throws -> Void) async throws {
+  private func decide(_ action: String, step id: String, _ body: (StepDoubt, WorkingSet) async throws -> Void)
+    async throws
+  {
     let unknown = CommandError("there is no such step; gantry imaging review lists the ids")
     var key: RecordKey?
     try await table.forEach(in: Self.partition) { if ReviewEntry($0).studyId == id { key = $0.key } }
@@ -138,21 +147,25 @@ package struct StudyReview: Sendable {
       let doubt = try await StepDoubt(at: key, in: set)
       guard doubt.asStudy.exists else { throw unknown }
       try await body(doubt, set)
+      try await set.noteDecision(action, of: id, kind: "STEP", by: person)
     }
   }
 
   /// The imaging service sees the decision in the stream, and counts the study anew.
   private func decide(
-    series id: String, as list: SeriesDoubts.List?, then read: (StudyChange) async throws -> Void = { _ in }
+    _ action: String, series id: String, as list: SeriesDoubts.List?,
+    then read: (StudyChange) async throws -> Void = { _ in }
   ) async throws {
     guard let (study, mark) = SeriesDoubts.parts(of: id) else { return }
-    try await decide(study) { change in
+    try await decide(action, study: study, series: id) { change in
       try await change.doubts.move(mark, to: list)
       try await read(change)
     }
   }
 
-  private func decide(_ study: String, _ body: (StudyChange) async throws -> Void) async throws {
+  private func decide(
+    _ action: String, study: String, series: String? = nil, _ body: (StudyChange) async throws -> Void
+  ) async throws {
     let digest = RecordKey.digest([study])
     let isID = study.count == digest.count && study.allSatisfy(\.isHexDigit)
     try await table.changeStudy(isID ? study : digest) { change in
@@ -160,6 +173,10 @@ package struct StudyReview: Sendable {
         throw CommandError("there is no such study; gantry imaging review lists the ids")
       }
       try await body(change)
+      // A repeated decision changes nothing, and gets no second entry.
+      guard change.set.items.contains(where: \.isChanged) else { return }
+      let kind = series == nil ? "STUDY" : "SERIES"
+      try await change.set.noteDecision(action, of: series ?? change.id, kind: kind, by: person)
       try await change.commit()
     }
   }
