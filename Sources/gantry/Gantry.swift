@@ -54,8 +54,8 @@ struct Gantry: AsyncParsableCommand {
       CommandGroup(
         name: "Radiology",
         subcommands: [
-          HL7Command.self, BoardCommand.self, DocumentsCommand.self, FilingCommand.self, ImagingCommand.self,
-          FHIRCommand.self, RedisCommand.self, PatientCommand.self,
+          HL7Command.self, BoardCommand.self, DoubtsCommand.self, PricesCommand.self, DocumentsCommand.self,
+          FilingCommand.self, ImagingCommand.self, FHIRCommand.self, RedisCommand.self, PatientCommand.self,
         ]),
     ])
 }

@@ -15,6 +15,7 @@ struct IdentityConflictsCommand: AsyncParsableCommand {
 
   @OptionGroup var options: GatewayOptions
   @Option(help: ArgumentHelp("Take this conflict off the list for good.", valueName: "id")) var dismiss: String?
+  @OptionGroup var decider: DeciderOption
   @OptionGroup var loss: LossOptions
   @Flag(help: "Print JSON.") var json = false
 
@@ -25,7 +26,7 @@ struct IdentityConflictsCommand: AsyncParsableCommand {
           throw GatewayFailure("there is no conflict '\(dismiss)'; gantry hl7 conflicts lists the ids")
         }
         try loss.approve([Loss(.forget, "the conflict \(dismiss)", .named)], asJSON: json)
-        try await conflict.dismiss(in: table)
+        try await conflict.dismiss(in: table, by: decider.name)
       }
       let rows = try await IdentityConflict.list(in: table)
       if json { return AnswerPrinter.printJSON(rows, columns: IdentityConflict.columns, named: "conflicts") }

@@ -23,6 +23,7 @@ struct KeptMessagesCommand: AsyncParsableCommand {
   @Argument(help: "A message of the list.") var id: String?
   @OptionGroup var options: GatewayOptions
   @Flag(help: "Delete the message without applying it.") var discard: Bool = false
+  @OptionGroup var decider: DeciderOption
   @OptionGroup var loss: LossOptions
   @Flag(help: "Print the list as JSON.") var json: Bool = false
 
@@ -36,7 +37,7 @@ struct KeptMessagesCommand: AsyncParsableCommand {
       let message: KeptMessage = try await KeptMessage.named(id, in: table)
       if discard {
         try loss.approve([Loss(.delete, "the kept message \(id), which was never applied", .named)], asJSON: json)
-        return try await message.discard(from: table)
+        return try await message.discard(from: table, by: decider.name)
       }
       if !message.isWhole { Terminal.note("gantry: warning: only the beginning of this message was kept") }
       Terminal.message(message.bytes)
@@ -68,6 +69,7 @@ struct ResendMessagesCommand: AsyncParsableCommand {
   @OptionGroup var site: TimeZoneOption
   @Flag(help: "After a review: the message means the patient that has its number.") var samePatient = false
   @Flag(help: "After a review: the message means another person, who gets a chart of their own.") var newPatient = false
+  @OptionGroup var decider: DeciderOption
   @OptionGroup var loss: LossOptions
   @Flag(help: "Print the answers as JSON.") var json: Bool = false
 
@@ -102,6 +104,7 @@ struct ResendMessagesCommand: AsyncParsableCommand {
         if let name = kept.bucket, bucket == nil {
           return GatewayAnswer(refusing: "\(id) concerns a document; pass --documents URL --bucket \(name)")
         }
+        try await kept.noteResend(as: decision, isCorrected: corrected != nil, by: decider.name, in: table)
         let answer: GatewayAnswer = try GatewayAnswer(
           try await desk.answer(frame: corrected?[0] ?? kept.bytes, from: nil))
         if answer.isAccepted { try await kept.retire(for: corrected?[0] ?? kept.bytes, in: table) }
@@ -120,7 +123,7 @@ struct ResendMessagesCommand: AsyncParsableCommand {
 
 extension KeptMessage {
   fileprivate func retire(for accepted: [UInt8], in table: RecordTable) async throws {
-    if isCorrected(by: accepted) { return try await discard(from: table) }
+    if isCorrected(by: accepted) { return try await discard(from: table, by: nil) }
     Terminal.note(
       "gantry: warning: \(id) is still kept, since the file has another control id. If it was the right file, run: "
         + "gantry hl7 kept \(id) --discard")

@@ -33,6 +33,7 @@ struct ImagingReviewCommand: AsyncParsableCommand {
   @Option(help: ArgumentHelp("Take this study out of its chart, or undo its dismissal.", valueName: "study"))
   var undo: String?
   @Flag(help: "Assign although name or date of birth differ, or the order is cancelled.") var force = false
+  @OptionGroup var decider: DeciderOption
   @Flag(help: "Print the list as JSON, also after a decision.") var json = false
 
   func validate() throws {
@@ -47,7 +48,7 @@ struct ImagingReviewCommand: AsyncParsableCommand {
 
   func run() async throws {
     try await options.withTable { _, table in
-      let review = StudyReview(table)
+      let review = StudyReview(table, by: decider.name)
       if let outcome = try await decide(review), !json { return Terminal.print(outcome) }
       let columns = json ? StudyReview.allColumns : StudyReview.columns
       let rows = try await review.list(columns)
