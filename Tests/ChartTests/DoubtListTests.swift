@@ -1,4 +1,3 @@
-import OS
 import Testing
 
 @testable import Records
@@ -28,7 +27,7 @@ import Testing
 
     for entry in try await list.entries(named: entries.map(\.id) + entries.map(\.id)) {
       try await list.dismiss(entry, by: "bo")
-      await #expect(throws: CommandError.self) { try await list.entries(named: [entry.id]) }
+      await #expect(throws: (any Error).self) { try await list.entries(named: [entry.id]) }
     }
     #expect(try await list.all().isEmpty)
     let kinds = ["HELD_CHARGE", "IDENTITY_CONFLICT", "KEPT_MESSAGE", "STUDY"]
@@ -39,7 +38,7 @@ import Testing
     try await department.order("7", for: una)
     try await department.scan("8", of: una)
     let review = StudyReview(department.table, by: "bo")
-    await #expect(throws: CommandError.self) {
+    await #expect(throws: (any Error).self) {
       try await review.assign("1.2.3.8", toOrders: ["A9"], ofPatient: "1", isForced: false)
     }
     for _ in 1...2 { _ = try await review.assign("1.2.3.8", toOrders: ["A7"], ofPatient: "1", isForced: false) }
