@@ -76,10 +76,10 @@ package struct DoubtList: Sendable {
     // A doubt that a merge moves between two reads is found in both charts.
     var seen: Set<String> = []
     return doubts.compactMap { doubt in
-      guard let profile = items[Patient.key(doubt.patientID)].map(Patient.init), !profile.isBeingErased,
+      guard let profile = items[Patient.key(doubt.patientID)].map(Patient.init(_:)), !profile.isBeingErased,
         seen.insert(doubt.id).inserted
       else { return nil }
-      return DoubtEntry(doubt, of: profile, about: orderKey(doubt).flatMap { items[$0] }.map(Order.init))
+      return DoubtEntry(doubt, of: profile, about: orderKey(doubt).flatMap { items[$0] }.map(Order.init(_:)))
     }
   }
 
