@@ -285,8 +285,7 @@ let package = Package(
       "Radiology/Records",
       uses: [
         "Bytes", "Client", "Digests", "Environment", "HL7", "ImageKit", "ItemFiles", "Items", "OS", "ObjectStores",
-        "ServiceKit",
-        "Streams", "Tables", "TimeZones", logging,
+        "ServiceKit", "Streams", "Tables", "TimeZones", logging,
       ]),
     target(
       "Radiology/DepartmentKit", uses: ["Cache", "ImageKit", "OS", "ServiceKit", "Settings", "TimeZones"],
