@@ -56,6 +56,27 @@ import Testing
     #expect(department.all(Charge.self).first { $0.id == first.id }?.item.attributes == first.item.attributes)
   }
 
+  @Test func aCorrectedReportCorrectsThePriceAndAnotherOneIsDoubted() async throws {
+    try await tell("CM", price: "400")
+    for (status, price) in [("F", "400"), ("C", "650")] {
+      let request = Department.request("1", "CT1^CT chest", result: status, with: [23: price])
+      try await department.send("ORU^R01", ada, request, "OBX|1|TX|REPORT||Clear \(price).")
+    }
+    #expect(bill == ["CT1 -400", "CT1 400", "CT1 650"] && department.doubts == [])
+    try await tell("CM", price: "400", number: "2")
+    try await department.report("2", for: ada, "Clear.", on: "CT1^CT chest")
+    #expect(department.owed(by: ada) == ["CT1 400", "CT1 650"] && department.doubts == [.billedOtherwise])
+  }
+
+  @Test func aSchedulerMayRenameAProcedureButItsChangeNeedsAPrice() async throws {
+    try await tell("NW", price: "1800")
+    let booking = Department.segment("SCH", [2: "S1", 27: "1"])
+    for (event, service, price) in [("S12", "7^Thorax", "1800"), ("S14", "8^X-ray", nil)] {
+      try await department.send("SIU^\(event)", ada, booking, "AIS|1||\(service)|20231115")
+      #expect(department.order("1")?.charge == price)
+    }
+  }
+
   @Test func aPostedChargeThatSaysTheSameAddsAndChangesNothing() async throws {
     try await tell("CM", price: "400")
     let before = department.all(Charge.self).map(\.item.attributes)

@@ -87,7 +87,7 @@ package enum DoubtKind: String, SingleContent, CaseIterable, Sendable {
     case .heldCharge: "Charge held. It came for a cancelled order, and is not billed."
     case .unbilledCharge: "Charge not billed. It came in a message other than DFT."
     case .billOfCancelledOrder: "Cancelled but billed. The order has charges that nobody has credited."
-    case .billedOtherwise: "Check the bill. A sender has charged another procedure or price than the order has."
+    case .billedOtherwise: "Check the bill. A sender names another procedure or price than the bill or the order has."
     case .billedTwice: "Perhaps billed twice. A charge has the examination's amount under another code."
     case .overpaid: "Overpaid. Payments and credits exceed the order's charges."
     }

@@ -21,6 +21,10 @@ struct OrderReview {
   func review(_ details: OrderDetails, of request: OrderRequest, weight: Stamp.Weight) async throws {
     try await reviewDisputes(isChange: request.role == .change || request.hasReport)
     try await reviewSide()
+    let isLate = order.isLate(change.stamp(.statement), for: \.charge)
+    if request.role == .result, !isLate, let price = details.priceLeftOut(of: order) {
+      try await doubts.raise(.billedOtherwise, detail: "\(order.procedureCode ?? "") \(price)")
+    }
     if isOpen, weight != .copy {
       if details.priority != nil { try await doubts.close(.unknownPriority) }
       if details.hasUnknownPriority { try await doubts.raise(.unknownPriority) }

@@ -3,7 +3,8 @@ extension OrderDetails {
   /// - Parameter isAppointment: the message is an SIU.
   func write(to order: Order, by stamp: Stamp, isAppointment: Bool) {
     // A filler or a scheduler may have another code for the same procedure.
-    writeProcedure(to: order, by: stamp, mayRename: isAppointment || stamp.weight == .opening)
+    let isFirstBooking = isAppointment && order.asRead?.appointmentNumber == nil
+    writeProcedure(to: order, by: stamp, mayRename: isFirstBooking || stamp.weight == .opening)
     writeDevice(to: order, by: stamp)
     writePrecautions(to: order, by: stamp)
     writeStart(to: order, by: stamp, isAppointment: isAppointment)
@@ -19,6 +20,18 @@ extension OrderDetails {
     order.set(\.procedureDescription, name, by: stamp)
     order.set(\.laterality, side, by: stamp)
     writePrice(to: order, by: stamp)
+  }
+
+  /// A corrected report may correct the price. But its system may not know of another sender's change.
+  func correctPrice(of order: Order, by stamp: Stamp) {
+    let isOwn = order.timeMs(of: \.charge, by: stamp.sender) == order.timeMs(of: \.charge)
+    if isOwn || order.isFromOpening(\.charge) { writePrice(to: order, by: stamp) }
+  }
+
+  /// The message's price, if it is for the order's procedure and the order has another one.
+  func priceLeftOut(of order: Order) -> Money? {
+    guard let sent = Money(price ?? ""), let kept = Money(order.charge ?? ""), sent != kept else { return nil }
+    return procedure.isAnotherService(than: ProcedureName(order)) ? nil : sent
   }
 
   /// Whether the order lacks a clinical value of the message, after ``write(to:by:isAppointment:)``.

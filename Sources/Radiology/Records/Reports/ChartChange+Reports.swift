@@ -145,6 +145,7 @@ extension ChartChange {
         // The report that it corrects may still be on its way, and name another procedure.
         order.set(\.procedureCode, sent.code, by: stamp(.statement))
       }
+      details.correctPrice(of: order, by: stamp(.correction))
     }
     guard let code = sent.code else { return }
     let wasChanged = order.timeMs(of: \.procedureCode) > min(ms, report.timeMs(of: \.reportedCode))
