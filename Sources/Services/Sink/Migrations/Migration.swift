@@ -40,6 +40,7 @@ extension Migration.Family {
       Migration(version: 1, name: "tables", sql: RadiologySchema.tables),
       Migration(version: 2, name: "indexes", sql: RadiologySchema.indexes),
       Migration(version: 3, name: "merges and notices", sql: RadiologySchema.views),
+      Migration(version: 4, name: "doubts and entries", sql: DoubtAndEntryViews.all),
     ])
 
   /// Studies, dose and contrast. It is a family of its own, so that a mapping that does not fill its tables gets no views
