@@ -551,8 +551,9 @@ def test_the_board_shows_series_previews_and_the_review_list(site, board):
         assert page.run("return [...document.querySelectorAll('.links a')].map((link) => link.href)") == links * 2
         assert len(requests.get(links[1]).json()) == 2
         page.press(ESCAPE)
-        page.run("document.getElementById('unmatched').click()")
-        page.expect("#studies li:first-child :is(strong, .caution)", "<i>Stray</i>, Bo", "The order's patient has another name.")
+        page.run("document.getElementById('doubted').click()")
+        stray = f"The order's patient has another name.The scanner says: <i>Stray</i>, Bo · {mrn}"
+        until(lambda: any(row.startswith(stray) for row in page.texts("#doubts li")))
         for each in site.image_sets(own):
             for file in s3.list_objects_v2(Bucket="ris-images", Prefix=f"instances/{DEFAULT_DATASTORE}/{each}/")["Contents"]:
                 at = {"Bucket": "ris-images", "Key": file["Key"]}

@@ -12,6 +12,8 @@ enum BoardLimits {
   static let olderOrdersPerPage: Int = 500
   /// How long the index may lack an order that was written before the load.
   static let indexLag = Duration.seconds(15)
+  /// Between two later comparisons with the index.
+  static let comparisonGap = Duration.seconds(300)
   /// How long a reported or cancelled order stays.
   static let finishedOrderMs: Int = 7 * 86_400_000
   /// Without a page for so long, the board stops reading.
@@ -30,7 +32,13 @@ enum BoardLimits {
   static let documentReadsMax = 8
   static let previewReadsMax = 8
   static let cardSeriesMax = 3
-  static let reviewedStudiesMax = 200
+  /// Of each kind on the list of doubts.
+  static let listedRowsMax = 200
+  /// The open doubts that a load looks for, and the patients whose doubts the board holds.
+  static let doubtsMax = 5_000
+  /// Each costs two queries. Further conflicts show only their patients' ids.
+  static let namedConflictsMax = 25
+  static let detailBytesMax = 1_024
   static let keyBytesMax = 1_024
   static let requestBytesMax: Int = 16 << 10
   static let passwordCharactersMin: Int = 12

@@ -51,5 +51,8 @@ const EmbeddedFile *const board_page_files = (const EmbeddedFile[]){
   BEGIN_FILE("review.js")
   #embed "page/review.js"
   END_FILE
+  BEGIN_FILE("doubts.js")
+  #embed "page/doubts.js"
+  END_FILE
   {0},
 };

@@ -4,7 +4,7 @@ internal import Items
 internal import Records
 
 /// One patient's items, and what pages get of them. Only attributes that are named here, in ``BoardStudies``, in
-/// ``BoardClinical`` or in ``ShownAttributes`` leave the process.
+/// ``BoardClinical``, in ``BoardDoubts`` or in ``ShownAttributes`` leave the process.
 struct BoardChart {
   static let openStatuses: [OrderState] = [.inProgress, .scheduled, .pending]
 
@@ -22,7 +22,7 @@ struct BoardChart {
     self.links = links
     profile = items.first { $0.key.sort == RecordKey.profileSort }.map { Patient($0) }
     isCut = items.count >= BoardLimits.chartItemsMax
-    self.items = Dictionary(grouping: items, by: \.key.kind)
+    self.items = Dictionary(grouping: items.filter { Order(ofKind: $0)?.closedCopyOf == nil }, by: \.key.kind)
   }
 
   /// Keys are made from numbers that can be guessed. An alias tells nothing, and holds until the process ends.
@@ -47,14 +47,18 @@ struct BoardChart {
       members += report?.shown(ShownAttributes.wallReport) ?? []
       if report?.isWithdrawn == true { members += JSONValue.members(["isWithdrawn": .bool(true)]).fields }
       members += encounter?.shown(ShownAttributes.wallEncounter) ?? []
-      wall.append(JSONValue.object(members).setting([RecordKey.names.sort: Self.wallAlias(order.key.sort)]))
+      let kinds = order.doubtKinds + (profile?.doubtKinds ?? [])
+      let mark: JSONValue? = kinds.contains { $0.concern != .bill } ? .bool(true) : nil
+      wall.append(
+        JSONValue.object(members).setting([RecordKey.names.sort: Self.wallAlias(order.key.sort), "isDoubted": mark]))
       members += order.shownKey(bytesMax: BoardLimits.cardTextBytesMax) + order.shown(ShownAttributes.deskOrder)
       members += encounter?.shown(ShownAttributes.deskEncounter) ?? []
       members += report?.shown(ShownAttributes.deskReport) ?? []
       if Precautions(for: order, in: encounter, of: profile).isPregnant {
         members += JSONValue.members(["isPregnant": .bool(true)]).fields
       }
-      desk.append(JSONValue.object(members).setting(["images": studies.card(of: order)]))
+      desk.append(
+        JSONValue.object(members).setting(["images": studies.card(of: order), "doubts": BoardDoubts.card(kinds)]))
     }
     guard !desk.isEmpty || isCut else { return nil }
     let short: JSONValue = JSONValue(fields: ["id": Self.wallAlias(id), "name": .text(shortName)])
@@ -62,6 +66,9 @@ struct BoardChart {
       desk: person(with: clinical.card).setting(["orders": .array(desk)]).serialized,
       wall: short.setting(["orders": .array(wall)]).serialized, isCut: isCut)
   }
+
+  /// A patient without cards may have some too.
+  var openDoubts: [DoubtRow] { doubts.rows(of: person(with: [])) }
 
   private static func isOnBoard(_ order: Order, _ report: Report?, since: String) -> Bool {
     let isOpen = openStatuses.contains { $0 == order.orderStatus }
@@ -77,6 +84,7 @@ struct BoardChart {
     return person(with: clinical.timeline).setting([
       "items": .array(events), "versions": .array(versions),
       "partial": isCut ? .bool(true) : nil, "documents": .array(documents), "studies": studies.timeline,
+      "doubts": doubts.timeline,
     ])
   }
 
@@ -105,6 +113,8 @@ struct BoardChart {
   }
 
   private var studies: BoardStudies { BoardStudies(studies: all(StudyImages.self), links: links) }
+
+  private var doubts: BoardDoubts { BoardDoubts(all(Doubt.self), orders: all(Order.self)) }
 
   /// A report may have changed since its PDF was written.
   private var documents: [JSONValue] {

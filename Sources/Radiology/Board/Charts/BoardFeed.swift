@@ -27,6 +27,7 @@ actor BoardFeed: ShardConsumer {
       stream, at: queries.service,
       beside: [
         { try await self.compare(with: index) },
+        { try await self.findDoubts(in: index) },
         { while await self.model.isWatched { try await TaskTimer.sleep(for: .seconds(1)) } },
       ])
   }
@@ -49,7 +50,18 @@ actor BoardFeed: ShardConsumer {
         try await findUnread(in: index, pagesMax: earlyPages + 1) {}
       }
       await model.noteLoaded(isPartial: isPartial, isSearching: false)
-      try await TaskTimer.sleep(for: pass == 1 ? BoardLimits.indexLag : .seconds(300))
+      try await TaskTimer.sleep(for: pass == 1 ? BoardLimits.indexLag : BoardLimits.comparisonGap)
+    }
+  }
+
+  /// The index only names the patients. Their charts tell which doubts are open, and the stream tells of new ones.
+  private func findDoubts(in index: OrderIndex) async throws {
+    for pass in 1... {
+      let found = try await Self.patiently { try await self.queries.doubtedPatients(in: index) }
+      await model.noteDoubts(arePartial: found.isPartial)
+      let known: Set<String> = await model.doubts.patients
+      try await refresh(Array(found.ids.subtracting(known)))
+      try await TaskTimer.sleep(for: pass == 1 ? BoardLimits.indexLag : BoardLimits.comparisonGap)
     }
   }
 
@@ -81,7 +93,7 @@ actor BoardFeed: ShardConsumer {
       let reached = freshness.note(records)
       if !freshness.isAtEnd { reader.hurry() }
       let keys = records.map { RecordKey($0) }
-      if keys.contains(where: { $0.partition == StudyReview.partition }) { await model.noteReviewChange() }
+      if !ChartQueries.reviewedPartitions.isDisjoint(with: keys.map(\.partition)) { await model.noteReviewChange() }
       try await refresh(Array(Set(keys.compactMap(\.patient))))
       if let reached { await model.note(shard, isShownUntil: reached) }
     }
@@ -94,8 +106,8 @@ actor BoardFeed: ShardConsumer {
         if number >= BoardLimits.chartReadsMax { try await group.next() }
         group.addTask {
           let ticket: Int = await model.ticket(for: patient)
-          let cards: BoardCards? = try await Self.patiently { try await queries.cards(of: patient) }
-          await model.show(cards, of: patient, ticket: ticket)
+          let shown = try await Self.patiently { try await queries.shown(of: patient) }
+          await model.show(shown.cards, doubts: shown.doubts, of: patient, ticket: ticket)
         }
       }
       try await group.waitForAll()

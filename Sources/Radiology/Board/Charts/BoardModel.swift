@@ -11,6 +11,7 @@ actor BoardModel {
   private var baseVersion: Int = EpochTime.nowMs * 1_000
   /// Pages read the review list again when this changes.
   private var reviewVersion = EpochTime.nowMs * 1_000
+  private(set) var doubts = OpenDoubts()
   /// The newest read of each patient that is being read.
   private var tickets: [String: Int] = [:]
   private var lastTicket: Int = 0
@@ -35,10 +36,13 @@ actor BoardModel {
     baseVersion = version + 1
     (cards, changed, tickets, shardTimes, isLoaded) = ([:], [], [:], [:], false)
     hasOverflowed = false
+    doubts.forget()
     noteReviewChange()
   }
 
   func noteReviewChange() { reviewVersion += 1 }
+
+  func noteDoubts(arePartial: Bool) { doubts.note(isPartial: arePartial) }
 
   func noteLoaded(isPartial: Bool, isSearching: Bool) {
     (isLoaded, self.isPartial, self.isSearching) = (true, isPartial, isSearching)
@@ -61,10 +65,11 @@ actor BoardModel {
     return lastTicket
   }
 
-  func show(_ new: BoardCards?, of patient: String, ticket: Int) {
+  func show(_ new: BoardCards?, doubts rows: [DoubtRow], of patient: String, ticket: Int) {
     guard tickets[patient] == ticket else { return }
     tickets[patient] = nil
     cards[patient] = new
+    doubts.show(rows, of: patient)
     if new?.isCut == true { hasOverflowed = true }
     if cards.count > BoardLimits.patientsMax { (cards[patient], hasOverflowed) = (nil, true) }
     changed.append(patient)
@@ -88,7 +93,7 @@ actor BoardModel {
     let state: JSONValue = JSONValue(fields: [
       "version": .integer(version), "whole": .bool(isWhole), "partial": .bool(isPartial || hasOverflowed),
       "searching": .bool(isSearching), "reviewVersion": .integer(reviewVersion),
-      "nowMs": .integer(EpochTime.nowMs),
+      "doubtsVersion": .integer(doubts.version), "nowMs": .integer(EpochTime.nowMs),
       "behindMs": .integer(Int(shownUntil.duration(to: .now) / Duration.milliseconds(1))),
       "gone": .array(ids.filter { cards[$0] == nil }.map { forWall ? BoardChart.wallAlias($0) : JSONValue.text($0) }),
     ])

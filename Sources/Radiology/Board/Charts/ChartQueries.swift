@@ -10,7 +10,7 @@ struct ChartQueries: Sendable {
   private static let keys = RecordKey.names
 
   let service: ServiceConnection
-  private let table: TableClient
+  let table: TableClient
   private let links: ImageLinks
 
   init(service: ServiceConnection, table: String, links: ImageLinks = ImageLinks()) {
@@ -43,6 +43,13 @@ struct ChartQueries: Sendable {
     return (Array(ids.prefix(BoardLimits.patientsMax)), isPartial || ids.count > BoardLimits.patientsMax)
   }
 
+  /// The patients of the newest open doubts.
+  func doubtedPatients(in index: OrderIndex) async throws -> (ids: Set<String>, isPartial: Bool) {
+    let doubts = try await items(list(Doubt.list, in: index, comparedToHorizon: nil), countMax: BoardLimits.doubtsMax)
+    let ids = doubts.prefix(BoardLimits.doubtsMax).compactMap(\.key.patient)
+    return (Set(ids), doubts.count >= BoardLimits.doubtsMax)
+  }
+
   /// The older examinations that may be unread, or were reported lately.
   func olderOrders(in index: OrderIndex) -> TableRead {
     var read = orders(.completed, in: index, comparedToHorizon: "<")
@@ -60,10 +67,10 @@ struct ChartQueries: Sendable {
   }
 
   /// Orders that a merge has not moved yet already bear the survivor's name.
-  func cards(of id: String) async throws -> BoardCards? {
+  func shown(of id: String) async throws -> (cards: BoardCards?, doubts: [DoubtRow]) {
     var chart: BoardChart = try await chart(of: id)
     if chart.mergedInto != nil { chart.profile = try await survivor(of: chart).profile }
-    return chart.cards(since: horizon)
+    return (chart.cards(since: horizon), chart.openDoubts)
   }
 
   func timeline(of id: String, withVersions: Bool) async throws -> JSONValue {
@@ -73,17 +80,6 @@ struct ChartQueries: Sendable {
   /// One item or none.
   func items(of id: String, key: String) async throws -> [RecordItem] {
     try await items(Self.query(RecordKey.partition(of: id), sort: ("=", key)), countMax: 1)
-  }
-
-  /// The newest studies that match no order.
-  func review() async throws -> JSONValue {
-    let shown = BoardLimits.reviewedStudiesMax
-    var read = Self.query(StudyReview.partition, sort: nil)
-    read.isDescending = true
-    read.limit = shown + 1
-    let items = try await items(read, countMax: shown + 1)
-    let studies = items.prefix(shown).map { JSONValue.object(ReviewEntry($0).shown(ShownAttributes.reviewEntry)) }
-    return .members(["studies": .array(studies), "more": .bool(items.count > shown)])
   }
 
   private func survivor(of first: BoardChart, withVersions: Bool = false) async throws -> BoardChart {
@@ -105,10 +101,13 @@ struct ChartQueries: Sendable {
     try await table.items(read, countMax: countMax).map { RecordItem($0) }
   }
 
-  /// The partitions of the orders with this status, newest first.
   private func orders(_ status: OrderState, in index: OrderIndex, comparedToHorizon comparison: String?) -> TableRead {
-    let worklist = Order.worklist(ofStatus: status.rawValue)
-    var read = Self.query(worklist, sort: comparison.map { ($0, horizon) }, by: index.keys)
+    list(Order.worklist(ofStatus: status.rawValue), in: index, comparedToHorizon: comparison)
+  }
+
+  /// The partitions of the items on a list of the index, newest first.
+  private func list(_ name: String, in index: OrderIndex, comparedToHorizon comparison: String?) -> TableRead {
+    var read = Self.query(name, sort: comparison.map { ($0, horizon) }, by: index.keys)
     read.index = index.name
     read.projection = Self.keys.partition
     read.isConsistent = false
@@ -117,7 +116,7 @@ struct ChartQueries: Sendable {
   }
 
   /// A filter may refer to the sort key's bound as `:t`.
-  private static func query(
+  static func query(
     _ partition: String, sort: (comparison: String, bound: String)?, by keys: (partition: String, sort: String) = keys
   ) -> TableRead {
     guard let sort else { return .query("\(keys.partition) = :p", [":p": .text(partition)]) }

@@ -30,8 +30,12 @@ enum ShownAttributes {
     encounter.department, encounter.location, report.reportStatus, report.impressionText, Charge.schema.paymentStatus,
     report.findingsText, report.reportNotice, report.amendedAt, report.reportId, report.reportedCode,
     report.reportedProcedure, order.clinicalIndication, order.completedDate, order.laterality, order.medicalAlerts,
-    order.patientState,
+    order.patientState, Charge.schema.entryKind, Charge.schema.modifiers,
   ]
+  static let doubt: List = [
+    question.doubtId, question.explanation, question.createdAt, question.settledAt, question.settledBy,
+  ]
+  static let doubtedOrder: List = [order.procedureDescription, order.procedureCode, order.accessionNumber]
   static let reportVersion: List = [
     version.versionOf, version.versionStatus, version.statusAt, version.source, version.findingsText,
     version.impressionText,
@@ -44,7 +48,7 @@ enum ShownAttributes {
   static let reviewEntry: List = [
     review.studyId, review.createdAt, review.recordNumber, review.assigningAuthority, review.lastName, review.firstName,
     review.dateOfBirth, review.accessionNumber, review.studyDescription, review.modalities, review.explanation,
-    review.doseAlert,
+    review.doseAlert, review.seriesUids,
   ]
 
   private static let patient = Patient.schema
@@ -54,6 +58,7 @@ enum ShownAttributes {
   private static let version = VersionItem.schema
   private static let file = ChartDocument.schema
   private static let images = StudyImages.schema
+  private static let question = Doubt.schema
   private static let review = ReviewEntry.schema
 }
 

@@ -10,6 +10,7 @@ extension PatientRows {
       SELECT array_remove(regexp_split_to_array(\(folded("$1::text")), '[[:space:],]+'), '') AS words
     ), numbered AS (
       SELECT mapped_table, mapped_key FROM gantry_mirror WHERE $1 ~ '[0-9]' AND table_name = $2
+        AND attributes->>'closedCopyOf' IS NULL
         AND CASE mapped_table WHEN 'patient' THEN lower($1) = lower(attributes->>'recordNumber')
           WHEN 'radiology_order' THEN lower($1) IN (lower(attributes->>'accessionNumber'),
             lower(attributes->>'placerNumber'), lower(attributes->>'fillerNumber')) END
@@ -39,7 +40,8 @@ extension PatientRows {
           'orderId', o.order_id::text, 'orderStatus', o.order_status, 'accessionNumber', i.attributes->>'accessionNumber',
           'procedureCode', o.procedure_code, 'procedureDescription', o.procedure_description, 'priority', o.priority,
           'createdAt', o.created_at, 'scheduledDatetime', o.scheduled_datetime, 'heldAt', i.attributes->>'heldAt')
-        FROM radiology_order o \(item(of: "radiology_order", "o.order_id")) WHERE o.patient_id = p.patient_id
+        FROM radiology_order o \(item(of: "radiology_order", "o.order_id"))
+        WHERE o.patient_id = p.patient_id AND i.attributes->>'closedCopyOf' IS NULL
         ORDER BY o.created_at DESC, o.order_id LIMIT \(BoardLimits.foundOrdersMax + 1))))
     FROM patient p \(item(of: "patient", "p.patient_id"))
     WHERE p.patient_id::text = ANY(ARRAY(SELECT json_array_elements_text($1::json))) AND \(isKept)

@@ -54,16 +54,17 @@ struct BoardSite: Sendable {
         JSONValue(fields: [
           "name": login.map { JSONValue.text($0.name) }, "wall": .bool(isForWall),
           "search": search == nil || isForWall ? nil : .bool(true),
-          "imaging": previews == nil || isForWall ? nil : .bool(true),
           "timeZone": timeZone.map { JSONValue.text($0) },
         ]).serialized)
     case "/changes": return Self.json(await model.changes(after: body["after"]?.integer ?? 0, forWall: isForWall))
     case "/timeline": return isForWall ? Self.refusal(403, "A wall display has no timelines.") : await timeline(body)
     case "/search" where isForWall, "/patient" where isForWall, "/document" where isForWall:
       return Self.refusal(403, "A wall display has no search and no documents.")
-    case "/preview" where isForWall, "/review" where isForWall:
-      return Self.refusal(403, "A wall display has no images.")
+    case "/preview" where isForWall: return Self.refusal(403, "A wall display has no images.")
+    case "/doubts" where isForWall, "/review" where isForWall:
+      return Self.refusal(403, "A wall display has no list of doubts.")
     case "/preview": return await previews?.answer(body) ?? Self.lacking("--imaging")
+    case "/doubts": return Self.json(await model.doubts.list.serialized)
     case "/review": return Self.read(try? await queries.review())
     case "/search": return await search?.search(body) ?? Self.lacking("--postgres")
     case "/patient": return await search?.patient(body) ?? Self.lacking("--postgres")

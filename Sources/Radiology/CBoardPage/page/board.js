@@ -149,11 +149,11 @@ function showBoard(viewer) {
   byId("days").addEventListener("change", ({ target }) => choose("days", target.value));
   byId("cancelled").addEventListener("click", () => choose("cancelled", choices.has("cancelled") ? "" : "1"));
   byId("logout").addEventListener("click", () => call("logout").then(() => location.reload()));
-  byId("timeline").addEventListener("close", () => byId("earlier").open || worklists.focus());
+  byId("timeline").addEventListener("close", () => document.querySelector("dialog[open]") || worklists.focus());
   document.addEventListener("keydown", onKey);
   draw();
   follow(viewer.wall);
-  if (viewer.imaging) followReview(() => feed.state?.reviewVersion);
+  if (!viewer.wall) followReview(() => feed.state);
 }
 
 function start() {

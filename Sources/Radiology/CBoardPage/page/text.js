@@ -19,6 +19,9 @@ export function setText(target, text) {
 
 export const joined = (...parts) => parts.filter(Boolean).join(" · ");
 
+/** The first sentence of a notice or an explanation is its short form. */
+export const titleOf = (text = "") => text.split(".")[0];
+
 export const nameOf = (patient) =>
   patient.name || [patient.lastName, patient.firstName].filter(Boolean).join(", ") || "No name";
 

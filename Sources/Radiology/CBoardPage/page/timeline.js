@@ -2,6 +2,7 @@
 
 import { chartAlerts, diagnosisText } from "./clinical.js";
 import { documentEvents } from "./documents.js";
+import { chartDoubts, doubtEvents } from "./doubts.js";
 import { quote, reportParts } from "./report.js";
 import { call, pause } from "./server.js";
 import { studyEvents } from "./studies.js";
@@ -23,6 +24,9 @@ const STEPS = new Map([
   ["REPORT FINAL", ["Final report", "REPORTED"]],
   ["REPORT AMENDED", ["Amended report", "REPORTED"]],
 ]);
+
+/** These entries of the ledger happen at once, and have no steps. */
+const ENTRIES = { PAYMENT: "Payment", ADJUSTMENT: "Adjustment" };
 
 const dialog = byId("timeline");
 let patientId;
@@ -52,9 +56,14 @@ function remarksOf({ heldAt, notes, procedureDescription, procedureCode }) {
 function eventsOf(item, orders, versions) {
   const kind = item.SK.split("#")[0];
   const order = orders.get(item.orderId) ?? item;
+  if (item.entryKind in ENTRIES) {
+    const subject = joined(order.procedureDescription ?? order.procedureCode, order.laterality);
+    return [{ title: ENTRIES[item.entryKind], list: "", subject, parts: [], at: instantOf(item.createdAt) }];
+  }
   const noun = kind === "BILLING" ? (item.isCredit ? "credit" : "charge") : kind;
   const isFurtherCharge = kind === "BILLING" && item.procedureCode !== order.procedureCode;
-  const name = joined(order.procedureDescription ?? order.procedureCode, order.laterality, item.department, isFurtherCharge && item.procedureCode);
+  const name = joined(order.procedureDescription ?? order.procedureCode, order.laterality, item.department, isFurtherCharge && item.procedureCode,
+    item.modifiers && `modifier ${item.modifiers}`);
   return stepsOf(item).map(({ status = "", at, source }, place, steps) => {
     const [title, list = ""] = STEPS.get(`${kind} ${status}`) ?? [`${noun} ${status}`.toLowerCase(), item.isCredit ? "CANCELLED" : ""];
     const isLast = place === steps.length - 1;
@@ -84,12 +93,13 @@ function draw(patient) {
   const items = patient.items ?? [];
   const orders = new Map(items.filter((item) => item.orderStatus && item.orderId).map((item) => [item.orderId, item]));
   const events = items.flatMap((item) => [...eventsOf(item, orders, patient.versions), ...remarksOf(item)])
-    .concat(documentEvents(patient, orders), studyEvents(patient, orders)).sort((one, other) => one.at - other.at).reverse();
+    .concat(documentEvents(patient, orders), studyEvents(patient, orders), doubtEvents(patient))
+    .sort((one, other) => one.at - other.at).reverse();
   // After a merge, this is the survivor's id.
   patientId = patient.id;
   setText(byId("patient"), nameOf(patient));
   setText(byId("facts"), joined(recordOf(patient), patient.dateOfBirth && `born ${patient.dateOfBirth}`));
-  byId("clinical").replaceChildren(...chartAlerts(patient));
+  byId("clinical").replaceChildren(...chartDoubts(patient), ...chartAlerts(patient));
   const buttons = () => [...dialog.querySelectorAll(".versions, .document")];
   const focused = buttons().indexOf(document.activeElement);
   byId("events").replaceChildren(...events.flatMap((event, place) => row(event, events[place - 1])));

@@ -1,9 +1,10 @@
 // The columns of cards. A card keeps its element for as long as it is shown, and so keeps the focus.
 
 import { cardAlerts, orderAlerts } from "./clinical.js";
+import { cardDoubts } from "./doubts.js";
 import { LISTS } from "./orders.js";
 import { imagesOf } from "./studies.js";
-import { byId, clock, DAY, duration, element, joined, monthAndYear, nameOf, recordOf, setText, shortDate } from "./text.js";
+import { byId, clock, DAY, duration, element, joined, monthAndYear, nameOf, recordOf, setText, shortDate, titleOf } from "./text.js";
 
 const CARDS_PER_PAGE = 30;
 const WALL_TURN_MS = 10_000;
@@ -35,15 +36,17 @@ function fill(card, order) {
       element("span", "where", recordOf(order.patient) && element("bdi", "record", recordOf(order.patient)),
         order.location && element("bdi", "place", order.location), card.time)),
   );
-  card.append(...orderAlerts(order), ...cardAlerts(order.patient));
+  card.append(...cardDoubts(order), ...orderAlerts(order), ...cardAlerts(order.patient));
   if (order.images) card.append(imagesOf(order.patient.id, order.images));
   // The Tab key reaches the same links in the timeline.
   for (const link of card.querySelectorAll("a")) link.tabIndex = -1;
   const stops = joined(order.heldAt && "On hold", order.encounterStatus === "CANCELLED" && "Admission cancelled");
   if (stops) card.append(element("span", "badge undone", stops));
   if (order.images?.hasDoseAlert) card.append(element("span", "badge undone", "High dose"));
-  // The first sentence of a notice is its short form.
-  for (const notice of order.reportNotice?.split("\n") ?? []) card.append(element("span", "badge undone", notice.split(".")[0]));
+  for (const notice of order.reportNotice?.split("\n").map(titleOf) ?? []) {
+    if (!order.doubts?.some(({ title }) => title === notice)) card.append(element("span", "badge undone", notice));
+  }
+  card.classList.toggle("doubted", Boolean(order.isDoubted));
   card.title = joined(nameOf(order.patient), recordOf(order.patient), order.procedureDescription, order.location);
   card.order = order;
 }
