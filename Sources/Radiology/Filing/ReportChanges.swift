@@ -21,12 +21,8 @@ enum ReportChanges {
   /// Every message writes the profile, but few change what a PDF shows.
   private static func mayChangeDetails(_ record: ShardRecord) -> Bool {
     let change = record.json["dynamodb"]
-    guard case .object(let old)? = change?["OldImage"], case .object(let new)? = change?["NewImage"] else {
-      return true
-    }
-    return ReportSheet.patientDetails.contains { detail in
-      let values = [old, new].map { image in image.first { $0.name.elementsEqual(detail.name.utf8) }?.value["S"]?.text }
-      return values[0] != values[1]
-    }
+    guard let old = change?["OldImage"], let new = change?["NewImage"] else { return true }
+    let names = ReportSheet.patientDetails.map(\.name) + [Patient.name(\.openDoubts)]
+    return names.contains { old.member($0) != new.member($0) }
   }
 }

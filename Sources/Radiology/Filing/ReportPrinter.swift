@@ -42,7 +42,7 @@ final class ReportPrinter: Sendable {
     var head = Array(pdf.lines(facts.prefix(4).joined(separator: " · "), size: 8).prefix(Self.headLinesMax))
     if let banner = Self.banners[sheet.status] { head += pdf.lines(banner, size: 14, isAlert: true) }
     var body = pdf.lines("Radiology report", size: 18) + pdf.lines("\n" + facts.joined(separator: "\n"))
-    if let notice = sheet.text.notice { body += pdf.lines("\n" + notice, isAlert: true) }
+    if let notice = sheet.notice { body += pdf.lines("\n" + notice, isAlert: true) }
     for (title, text) in sheet.text.sections {
       body += pdf.lines("\n" + title, size: 13) + pdf.lines(text)
     }

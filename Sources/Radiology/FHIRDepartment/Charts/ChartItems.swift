@@ -20,8 +20,7 @@ struct ChartItems {
     let isNamed = Self.owner(of: patient).utf8.count <= ChartLimits.ownerBytesMax
     var textBytes = 0
     pageCount = try await table.forEach(in: RecordKey.partition(of: patient)) { item in
-      // No resource shows a charge, so charges do not count towards the limits.
-      guard let kind = item.key.kind, kind != .charge else { return }
+      guard let kind = item.key.kind, Self.isShown(item) else { return }
       guard isNamed else { throw CommandError("a patient's id is too long") }
       items[kind, default: []].append(item)
       sorts.append(item.key.sort)
@@ -31,6 +30,12 @@ struct ChartItems {
           "a chart has over \(ChartLimits.itemsMax) items, or \(ChartLimits.textBytesMax >> 20) MiB of reports")
       }
     }
+  }
+
+  /// The other items do not count towards the limits. Orders and profiles list their doubts themselves.
+  private static func isShown(_ item: RecordItem) -> Bool {
+    let isClosedCopy = Order(ofKind: item)?.closedCopyOf != nil
+    return item.key.kind != .charge && item.key.kind != .doubt && !isClosedCopy
   }
 
   subscript(kind: ChartKind) -> [RecordItem] { items[kind] ?? [] }

@@ -95,6 +95,14 @@ package struct ReportSheet {
   package let order: Order?
   package let study: Study?
 
+  /// The report's notice. A current PDF also tells of open doubts about who its patient is.
+  package var notice: String? {
+    let own = text.notice ?? ""
+    let kinds = status == .current ? patient.doubtKinds.filter { $0.concern == .identity } : []
+    let doubts = kinds.map(\.explanation).filter { !own.contains($0) }
+    return doubts.isEmpty ? text.notice : (doubts + [text.notice].compactMap(\.self)).joined(separator: "\n")
+  }
+
   /// The PDF is written again when this changes.
   var digest: String {
     let details = status == .current ? Self.patientDetails.map { patient.item.text($0) ?? "" } : []
@@ -103,7 +111,7 @@ package struct ReportSheet {
     let headings = text.parts.addenda == nil ? [] : ["Addendum"]
     return RecordKey.digest(
       details + correction + headings + [
-        status.rawValue, text.notice ?? "", signer, patient.patientID, "\(patient.exists) \(order != nil)",
+        status.rawValue, notice ?? "", signer, patient.patientID, "\(patient.exists) \(order != nil)",
       ])
   }
 }

@@ -20,6 +20,8 @@ package struct ScheduledStep: Sendable {
   package let indication: String?
   package let priority: String?
   package let side: String?
+  /// The titles of the order's and the patient's doubts that matter at the scanner, the gravest first.
+  package let doubts: [String]
   package let alerts: String?
   package let patientState: String?
   /// The AE titles of its scanners. If there are none, any scanner may take it.
@@ -54,6 +56,7 @@ package struct ScheduledStep: Sendable {
     indication = order.clinicalIndication
     priority = order.priority
     side = order.laterality
+    doubts = Self.titles(of: order.doubtKinds + (patient?.doubtKinds ?? []))
     alerts = order.medicalAlerts
     patientState = order.patientState
     stations = (order.stationTitles ?? "").split(separator: "\\").map(String.init)
@@ -75,6 +78,11 @@ package struct ScheduledStep: Sendable {
     guard let patient else { return }
     allergies = patient.allergies.filter { $0.status == .active }.map(\.label)
     if patient.unstoredSubjects.contains(ClinicalSubject.allergies.rawValue) { allergies.append("List incomplete") }
+  }
+
+  private static func titles(of open: [DoubtKind]) -> [String] {
+    let concerns: [DoubtKind.Concern] = [.identity, .care]
+    return DoubtKind.allCases.filter { open.contains($0) && concerns.contains($0.concern) }.map(\.title)
   }
 }
 

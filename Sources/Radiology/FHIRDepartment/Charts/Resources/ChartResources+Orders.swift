@@ -14,16 +14,17 @@ extension ChartResources {
     }
     let reasons =
       [Make.concept(nil, text: order.words(\.clinicalIndication))] + order.diagnoses.map(ClinicalResources.concept)
+    let doubts = ChartDoubts(order.doubtKinds)
     return resource(
       "ServiceRequest", id: chart.id(of: order),
       [
-        "identifier": Make.list(numbers(of: order)),
+        "meta": doubts.meta, "identifier": Make.list(numbers(of: order)),
         "status": .text(status == "active" && order.words(\.heldAt) != nil ? "on-hold" : status),
         "intent": .text("order"), "priority": Make.text(order.code(\.priority, among: Self.priorities)),
         "code": procedure(of: order), "encounter": visit(of: order),
         "occurrenceDateTime": Make.text(order.time(\.scheduledDate, \.scheduledDatetime)),
         "authoredOn": Make.text(order.time(\.createdAt)), "requester": Make.named(order.words(\.orderingPhysician)),
-        "reasonCode": Make.list(reasons), "note": Make.list(notes),
+        "reasonCode": Make.list(reasons), "note": Make.list(doubts.notes + notes),
       ])
   }
 

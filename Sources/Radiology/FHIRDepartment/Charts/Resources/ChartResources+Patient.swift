@@ -37,7 +37,7 @@ extension ChartResources {
     return resource(
       "Patient", id: id,
       [
-        "extension": Make.list(gaps),
+        "meta": ChartDoubts(profile.doubtKinds).meta, "extension": Make.list(gaps),
         "identifier": Make.list(identifiers(of: profile)), "active": .bool(chart.mergedInto == nil),
         "name": Make.list([name]), "gender": Make.text(profile.code(\.gender, among: Self.genders)),
         "birthDate": Make.text(profile.date(\.dateOfBirth)), "deceasedDateTime": Make.text(diedAt),

@@ -32,9 +32,13 @@ extension ChartResources {
     let notice = item.words(\.reportNotice).map {
       JSONValue.members(["url": .text(Make.ownSystems + "report-notice"), "valueString": .text($0)])
     }
+    // As in the PDF, a doubt about who the patient is concerns each report.
+    let ofPatient: [DoubtKind] = (chart.profile?.doubtKinds ?? []).filter { $0.concern == .identity }
+    let doubts = ChartDoubts(ofPatient + (order?.doubtKinds ?? []))
     return resource(
       "DiagnosticReport", id: chart.id(of: item),
       [
+        "meta": doubts.meta,
         "extension": Make.list([notice]), "identifier": Make.list(numbers(of: order)),
         "basedOn": Make.list([reference("ServiceRequest", order)]), "status": .text(report.status),
         "category": Make.list([Make.concept("RAD", of: Make.terminology + "v2-0074")]),

@@ -58,7 +58,8 @@ enum WorklistEntry {
   private static func precautions(of step: ScheduledStep) -> DICOMSet {
     var set = DICOMSet()
     set.set(WorklistTag.allergies, "LO", step.allergies.compactMap { prose($0) }.map { .text($0) })
-    set.set(WorklistTag.medicalAlerts, "LO", lines(of: step.alerts ?? "").compactMap { prose($0) }.map { .text($0) })
+    let alerts: [String] = step.doubts + lines(of: step.alerts ?? "")
+    set.set(WorklistTag.medicalAlerts, "LO", alerts.compactMap { prose($0) }.map { .text($0) })
     set.put(WorklistTag.patientState, "LO", prose(step.patientState))
     set.put(WorklistTag.pregnancyStatus, "US", step.precautions.isPregnant ? definitelyPregnant : nil)
     set.put(WorklistTag.weight, "DS", step.precautions.weightKg)
