@@ -156,9 +156,8 @@ def test_a_doubt_about_the_patient_reaches_a_pdf_that_was_filed_before(site):
 
 def test_a_new_board_lists_patients_without_cards_kept_messages_and_conflicts(site, page):
     mrn, other = number(), number()
-    site.accept(*(message("ADT^A04", pid(each), "PV1||O") for each in (mrn, other)))
+    site.accept(*(message("ADT^A04", pid(f"{each}^^^GENERAL^MR~{mrn}^^^INDEX^PI"), "PV1||O") for each in (mrn, other)))
     name = site.doubt(site.profile(mrn), "DISPUTED_DEATH", "Check whether the patient is alive.", "<b>HIS</b>")
-    site.accept(message("ADT^A08", pid(f"{mrn}^^^GENERAL^MR~{other}^^^GENERAL^MR")))
     assert site.send(message("ORM^O01", pid(number(), "Secret^Sue"), number=f"K{mrn}"))["MSA.1"] == "AE"
     (kept,) = site.kept(f"K{mrn}")
     with started(site.folder, site.environment, "board", "--listen=127.0.0.1:0", "--json", "--endpoint", site.region["endpoint"]) as board:
