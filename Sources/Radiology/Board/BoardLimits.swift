@@ -38,6 +38,7 @@ enum BoardLimits {
   static let doubtsMax = 5_000
   /// Each costs two queries. Further conflicts show only their patients' ids.
   static let namedConflictsMax = 25
+  /// Of the details of a doubt, a fault, or all notices of a report.
   static let detailBytesMax = 1_024
   static let keyBytesMax = 1_024
   static let requestBytesMax: Int = 16 << 10

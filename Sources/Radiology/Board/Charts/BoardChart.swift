@@ -53,7 +53,7 @@ struct BoardChart {
         JSONValue.object(members).setting([RecordKey.names.sort: Self.wallAlias(order.key.sort), "isDoubted": mark]))
       members += order.shownKey(bytesMax: BoardLimits.cardTextBytesMax) + order.shown(ShownAttributes.deskOrder)
       members += encounter?.shown(ShownAttributes.deskEncounter) ?? []
-      members += report?.shown(ShownAttributes.deskReport) ?? []
+      members += report?.shown(ShownAttributes.deskReport, bytesMax: BoardLimits.detailBytesMax) ?? []
       if Precautions(for: order, in: encounter, of: profile).isPregnant {
         members += JSONValue.members(["isPregnant": .bool(true)]).fields
       }
