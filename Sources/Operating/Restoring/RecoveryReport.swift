@@ -19,6 +19,7 @@ package struct RecoveryReport: BackupReport {
     "A table that had neither point-in-time recovery nor a backup of its own is NOT restored. "
     + "A table made by a restore or an import starts with neither, unless the topology has 'backup: true'."
 
+  private let recovery: TableRecovery
   var tables: [Table] = []
   var omitted: [OmittedTable] = []
   /// Users and roles, as `user/NAME` and `role/NAME`.
@@ -34,12 +35,6 @@ package struct RecoveryReport: BackupReport {
   /// A line for each service that clients connect to.
   package var addresses: [String] = []
   package var isTrial = false
-  /// With `backup: true`, only a table that somebody has exempted lacks recovery.
-  package var wasBackedUp = false
-  /// See ``TableRecovery/dataFlag``.
-  var dataFlag = ""
-  /// The lost cluster had other stores, but no table to restore.
-  package var hadNoTables = false
   /// What has not started, such as the sink.
   package var warning: String?
   /// Why the documents are not all back.
@@ -51,6 +46,8 @@ package struct RecoveryReport: BackupReport {
   /// Users are missing for another reason than their key ring.
   var hasLostUsers = false
   private var lackedTables: String?
+
+  init(of recovery: TableRecovery) { self.recovery = recovery }
 
   package func has(_ table: String) -> Bool { tables.contains { $0.copy.table == table } }
 
@@ -70,6 +67,13 @@ package struct RecoveryReport: BackupReport {
   package func formerIDs(of table: String) -> [String] {
     guard let copy = tables.first(where: { $0.copy.table == table && $0.isRestored })?.copy else { return [] }
     return copy.replicaIDs + [copy.tableID].compactMap { $0 }
+  }
+
+  /// Makes a printed command reach this cluster.
+  func addressed(_ command: String) -> String { command + recovery.dataFlag }
+
+  private func reason(for table: OmittedTable) -> String {
+    table.endsWithCommand ? addressed(table.reason) : table.reason
   }
 
   mutating func miss(_ names: [String], in region: String? = nil, _ what: String) {
@@ -119,26 +123,26 @@ package struct RecoveryReport: BackupReport {
       return "no table can be restored to that time; repeat the command with a later --time, or without it"
     }
     if let lackedTables { return lackedTables }
-    guard tables.isEmpty, backups == 0, !hadNoTables else { return nil }
+    guard tables.isEmpty, backups == 0, !recovery.hadNoTables else { return nil }
     return omitted.isEmpty
       ? "the archive holds no table and no backup; check the setting `archive`" : "no table can be restored"
   }
 
   package var text: String {
     var lines: [String] = tables.map(\.line)
-    lines += omitted.map { "\($0.table) in \($0.region): NOT restored: \($0.reason)" }
+    lines += omitted.map { "\($0.table) in \($0.region): NOT restored: \(reason(for: $0))" }
     if !users.isEmpty { lines.append("Restored with their keys and policies: \(users.joined(separator: ", ")).") }
     if !keptUsers.isEmpty {
       lines.append("These exist, and keep their present policies: \(keptUsers.joined(separator: ", ")).")
     }
     lines += missing
     if tables.contains(where: { $0.isRestored && !$0.copy.isBackup }) {
-      lines.append(
-        "Times before the loss stay restorable: gantry backup restore --table NAME --time TIME --to NEW\(dataFlag)")
+      let command = addressed("gantry backup restore --table NAME --time TIME --to NEW")
+      lines.append("Times before the loss stay restorable: \(command)")
     }
     lines.append("Backups listed: \(backups).")
     lines += damagedBackups.map { "The backup \($0) is damaged and is not listed." }
-    if !wasBackedUp { lines.append(Self.note) }
+    if !recovery.wasBackedUp { lines.append(Self.note) }
     lines += allStores.map(\.line)
     lines += addresses
     if let warning { lines.append(warning) }
@@ -152,7 +156,9 @@ package struct RecoveryReport: BackupReport {
       "endpoint": .text(endpoint), "tables": .array(tables.map(\.value)), "backups": .integer(backups),
       "damagedBackups": .array(damagedBackups.map { .text($0) }), "warning": .text(warning),
       "notRestored": .array(
-        omitted.map { .members(["table": .text($0.table), "region": .text($0.region), "reason": .text($0.reason)]) }),
+        omitted.map {
+          .members(["table": .text($0.table), "region": .text($0.region), "reason": .text(reason(for: $0))])
+        }),
       "documentFailure": .text(documentFailure), "trial": .bool(isTrial), "stores": .array(allStores.map(\.json)),
       "check": check ?? .null,
       "note": .text(Self.note), "users": .array(users.map { .text($0) }), "missing": .array(missing.map { .text($0) }),
