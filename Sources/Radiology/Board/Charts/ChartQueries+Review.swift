@@ -4,17 +4,15 @@ internal import Tables
 
 /// The entries of the list of doubts that are in no chart.
 extension ChartQueries {
-  private static let keptMessages = "HL7#KEPT"
-  private static let conflicts = "HL7#CONFLICTS"
-  static let reviewedPartitions: Set = [StudyReview.partition, keptMessages, conflicts]
+  static let reviewedPartitions: Set = [StudyReview.partition, KeptMessage.partition, IdentityConflict.partition]
 
   func review() async throws -> JSONValue {
     var newestStudies = Self.query(StudyReview.partition, sort: nil)
     newestStudies.isDescending = true
-    var openPairs = Self.query(Self.conflicts, sort: nil)
+    var openPairs = Self.query(IdentityConflict.partition, sort: nil)
     openPairs.filter = "attribute_not_exists(dismissedAt)"
     let studies = try await rows(newestStudies, columns: ShownAttributes.reviewEntry.map(\.name))
-    let messages = try await rows(Self.query(Self.keptMessages, sort: nil), columns: KeptMessage.columns)
+    let messages = try await rows(Self.query(KeptMessage.partition, sort: nil), columns: KeptMessage.columns)
     var pairs = try await rows(openPairs, columns: IdentityConflict.columns)
     for place in pairs.indices.prefix(BoardLimits.namedConflictsMax) {
       let one = try await person(pairs[place]["patient"]?.text)

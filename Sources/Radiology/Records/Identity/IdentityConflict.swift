@@ -8,7 +8,7 @@ package struct IdentityConflict: Sendable {
     return [schema.id, schema.receivedAt, schema.sender, schema.controlId, schema.patient, schema.otherPatient]
   }()
   static let kind = "IDENTITY_CONFLICT"
-  static let partition = "HL7#CONFLICTS"
+  package static let partition = "HL7#CONFLICTS"
 
   private let key: RecordKey
 

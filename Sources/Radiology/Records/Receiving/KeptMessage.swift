@@ -9,7 +9,7 @@ package struct KeptMessage: Sendable {
     let schema = KeptItem.schema
     return [schema.id, schema.receivedAt, schema.sender, schema.controlId, schema.event, schema.answer, schema.fault]
   }()
-  static let partition: String = "HL7#KEPT"
+  package static let partition: String = "HL7#KEPT"
   static let kind = "KEPT_MESSAGE"
 
   package let id: String
