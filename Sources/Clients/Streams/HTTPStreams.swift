@@ -168,7 +168,8 @@ package struct HTTPStreams: StreamsAPI {
     switch error.code {
     case "TrimmedDataAccessException": return .trimmed
     case "ExpiredIteratorException": return .expiredIterator
-    case "LimitExceededException", "RequestLimitExceeded": return .transient("\(operation): \(error)")
+    case "LimitExceededException", "RequestLimitExceeded", "ThrottlingException":
+      return .throttled("\(operation): \(error)")
     default: break
     }
     if case .service(let failure) = error, !failure.isTransient {

@@ -74,13 +74,16 @@ package struct ShardReader: Sendable {
   /// Waits for a service that is away. Throws if the service refuses, or the task is cancelled.
   package mutating func next() async throws -> Page {
     var failures: Int = 0
+    var backoff = ThrottleBackoff()
     while !isAtEnd {
       try await TaskTimer.sleep(for: .milliseconds(waitMs))
       do {
         return .records(try await look())
+      } catch let failure as StreamsFailure where backoff.excuses(failure) {
+        waitMs = backoff.nextWaitMs()
       } catch let failure as StreamsFailure {
         failures += 1
-        waitMs = min(Self.retryMsMax, 50 * failures)
+        waitMs = failure.isThrottling ? backoff.nextWaitMs() : min(Self.retryMsMax, 50 * failures)
         if try hasLostRecords(after: failure) { return .gap }
         if failures == 2 { logger.warning("waiting to retry a shard", metadata: ["reason": "\(failure)"]) }
       }
@@ -104,7 +107,7 @@ package struct ShardReader: Sendable {
     let isLost: Bool
     switch failure {
     case .refused: throw failure
-    case .transient: return false
+    case .transient, .throttled: return false
     case .expiredIterator: isLost = isUnanchored
     case .trimmed: isLost = position != nil || iterator != nil
     }

@@ -69,10 +69,14 @@ package enum StreamsFailure: Error, Sendable, CustomStringConvertible {
   case expiredIterator
   /// The same again may do, a little later.
   case transient(String)
+  /// The service allows no more calls just now.
+  case throttled(String)
   /// `code` is the name of the service's error, if it gave one.
   case refused(String, code: String? = nil)
 
-  package var isTransient: Bool { if case .transient = self { true } else { false } }
+  package var isTransient: Bool { if case .transient = self { true } else { isThrottling } }
+
+  package var isThrottling: Bool { if case .throttled = self { true } else { false } }
 
   /// There is no such table, stream or shard.
   package var isNotFound: Bool {
@@ -87,7 +91,7 @@ package enum StreamsFailure: Error, Sendable, CustomStringConvertible {
     switch self {
     case .trimmed: "the stream no longer has the records that follow the checkpoint"
     case .expiredIterator: "the shard iterator has expired"
-    case .transient(let reason), .refused(let reason, _): reason
+    case .transient(let reason), .throttled(let reason), .refused(let reason, _): reason
     }
   }
 }

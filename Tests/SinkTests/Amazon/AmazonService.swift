@@ -18,6 +18,8 @@ final class AmazonService: Sendable {
     /// Every n-th call of a kind; 0: none.
     var throttledEvery = 0
     var expiredIteratorEvery = 0
+    /// Of all readers together.
+    var readsPerSecondMax = Int.max
     /// Access keys that are good, each with its token; empty: everybody is served.
     var keys: [String: String?] = [:]
   }
@@ -34,6 +36,7 @@ final class AmazonService: Sendable {
   let table: FakeStreams
   let behaviour = Mutex(Behaviour())
   private let calls = Mutex<[String: Int]>([:])
+  private let recentReads = Mutex<[ContinuousClock.Instant]>([])
   private let refusals = Mutex<[String: Int]>([:])
 
   init(_ table: FakeStreams) { self.table = table }
@@ -79,6 +82,14 @@ final class AmazonService: Sendable {
     }
     if operation == "GetRecords", behaviour.expiredIteratorEvery > 0, call % behaviour.expiredIteratorEvery == 0 {
       throw Failure(code: "ExpiredIteratorException")
+    }
+  }
+
+  private func countRead(limit: Int) throws {
+    try recentReads.withLock { reads in
+      reads.removeAll { .now - $0 >= .seconds(1) }
+      guard reads.count < limit else { throw Failure(code: "LimitExceededException") }
+      reads.append(.now)
     }
   }
 
@@ -167,6 +178,7 @@ final class AmazonService: Sendable {
       throw Failure(code: "ValidationException")
     }
     let behaviour = behaviour.withLock { $0 }
+    try countRead(limit: behaviour.readsPerSecondMax)
     let (records, next) = try table.state.withLock { state -> ([ReceivedRecord], String?) in
       guard let shard = state.shards.first(where: { $0.id == parts[0] }) else {
         throw Failure(code: "ResourceNotFoundException")

@@ -20,10 +20,6 @@ struct ShardWorker: Sendable {
   /// While a load waits for readers.
   static let renewWhileLoadingMs = 100
   static let backoffMsMax = 5_000
-  /// Amazon throttles the readers that share a shard. Only so many refusals in a row count as a failure.
-  private static let throttlesMax = 30
-  /// Amazon counts the reads of a second.
-  private static let throttledMsMax = 1_000
 
   let api: any StreamsAPI
   let session: Session
@@ -44,17 +40,16 @@ struct ShardWorker: Sendable {
         if state.isDoubtful { try await resume(&state) }
         if let end = try await turn(&state) { return end }
         state.failures = 0
-        state.throttles = 0
+        state.backoff = ThrottleBackoff()
       } catch is LeaseLost where state.isDoubtful {
         return .leaseLost
       } catch is CancellationError {
         return .stopped
       } catch let error as StreamsFailure where error.isNotFound {
         return .failed("\(error)")
-      } catch let error as StreamsFailure where error.isThrottling && state.throttles < Self.throttlesMax {
-        state.throttles += 1
+      } catch let error as StreamsFailure where state.backoff.excuses(error) {
         metrics.retries.add()
-        await backOff(after: state.throttles, msMax: Self.throttledMsMax)
+        try? await TaskTimer.sleep(for: .milliseconds(state.backoff.nextWaitMs()))
       } catch {
         metrics.failed(lease.shard)
         await recover(&state, from: error)
@@ -68,7 +63,7 @@ struct ShardWorker: Sendable {
     var pace: PollPace
     var iterator: String?
     var failures = 0
-    var throttles = 0
+    var backoff = ThrottleBackoff()
     var lastRenewal = ContinuousClock.now
     /// Whether the database may have another checkpoint: an earlier one, or that of a transaction whose end was not heard
     /// of.
@@ -133,7 +128,7 @@ struct ShardWorker: Sendable {
       case .trimmed:
         try await reportTrim()
         (state.iterator, state.checkpoint) = (nil, Checkpoint(position: nil))
-      case .transient, .refused: throw error
+      case .transient, .throttled, .refused: throw error
       }
     }
     return try await nextPage(&state)
@@ -204,12 +199,8 @@ struct ShardWorker: Sendable {
       state.iterator = nil
     }
     state.failures += 1
-    await backOff(after: state.failures, msMax: Self.backoffMsMax)
-  }
-
-  /// The wait is random, so that readers do not come back together.
-  private func backOff(after attempts: Int, msMax: Int) async {
-    let delay = min(msMax, 50 << min(attempts, 8))
+    // The wait is random, so that readers do not come back together.
+    let delay = min(Self.backoffMsMax, 50 << min(state.failures, 8))
     try? await TaskTimer.sleep(for: .milliseconds(Int.random(in: delay / 2...delay)))
   }
 
@@ -225,13 +216,6 @@ struct ShardWorker: Sendable {
         "PostgreSQL lacks changes that it had confirmed; they are read again", metadata: ["shard": "\(lease.shard)"])
     }
     (state.checkpoint, state.iterator, state.isDoubtful) = (stored, nil, false)
-  }
-}
-
-extension StreamsFailure {
-  /// A transient failure has the service's code only in its text.
-  fileprivate var isThrottling: Bool {
-    isTransient && ["LimitExceededException", "ThrottlingException"].contains { description.contains($0) }
   }
 }
 
