@@ -21,6 +21,7 @@ struct DoubtHolder<Schema: DoubtedSchema> {
     doubt.explanation = kind.explanation
     doubt.doubtDetail = detail.map { String($0.prefix(RecordLimits.clinicalTextLengthMax)) }
     doubt.orderId = Schema.kind == .order ? holder.id : nil
+    doubt.createdAt = now.iso
     doubt.settledAt = nil
     doubt.listKey = Doubt.list
     doubt.listPlace = "\(now.preciseISO)#\(id)"
