@@ -607,7 +607,7 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
         logging,
       ]),
     library("CXML", pkgConfig: "libxml-2.0", apt: "libxml2-dev"),
-    target("Radiology/Markup", uses: ["CXML"]),
+    target("Radiology/Markup", uses: ["CXML", "HL7"]),
     target(
       "Radiology/WebService",
       uses: [
@@ -640,8 +640,8 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
     target(
       "Radiology/FHIRDepartment",
       uses: [
-        "Bytes", "CXML", "Client", "Dates", "Digests", "DocumentKit", "Environment", "FHIRKit", "FHIRModel",
-        "Encodings", "FHIRSearch", "FHIRStore", "ImageKit", "Markup",
+        "Bytes", "Client", "Dates", "Digests", "DocumentKit", "Environment", "FHIRKit", "FHIRModel",
+        "Encodings", "FHIRSearch", "FHIRStore", "ImageKit", "Markup", "ServiceKit",
         "HL7", "Items", "OS", "ObjectStores", "Records", "ReportCodes", "Settings", "StoreSupport", "Streams",
         "Tables", "Telemetry", logging,
       ]),
@@ -657,10 +657,11 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
       name: "gantry-radiology",
       dependencies: [
         "Bytes", "DocumentKit", "DocumentStore", "FHIRAPI", "FHIRDepartment", "FHIRKit", "Filing", "Gateway",
-        "ImageAPI", "ImageKit", "Items", "OS", "ReportCodes", "S3API", "ServiceKit", "Settings", "Streams", "System",
-        argumentParser,
+        "ImageAPI", "ImageKit", "Items", "Markup", "OS", "ReportCodes", "S3API", "ServiceKit", "Settings", "Streams",
+        "System", argumentParser,
       ] + indirect,
       swiftSettings: settings + unoptimised, linkerSettings: staticRuntime),
+    tests("MarkupTests", uses: ["Environment", "Markup", "ServiceKit"]),
   ]
   fuzzed += ["FHIRAPI", "ImageAPI", "PostgreSQL", "S3API", "TimeZones"]
   fuzzSettings = [.define("GANTRY_RADIOLOGY")]

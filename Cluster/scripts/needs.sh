@@ -51,6 +51,7 @@ need_radiology() {
   need_file /usr/include/dcmtk libdcmtk-dev
   need_file /usr/include/openjph libopenjph-dev
   need_file /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf fonts-dejavu-core
+  need_program unrtf unrtf
 }
 
 # gantry fhir reads scans and PDFs with these.

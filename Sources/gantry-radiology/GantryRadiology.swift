@@ -9,7 +9,7 @@ struct GantryRadiology: ParsableCommand {
     commandName: "gantry-radiology", abstract: "Gantry's radiology services. Start them with gantry.",
     subcommands: [
       CodesProcess.self, DocumentsProcess.self, FHIRProcess.self, FilingProcess.self, ImagingProcess.self,
-      RepairProcess.self, CheckProcess.self, EraseProcess.self,
+      RepairProcess.self, CheckProcess.self, EraseProcess.self, MarkupProcess.self,
     ])
 
   func validate() { CoreDumps.forbid() }

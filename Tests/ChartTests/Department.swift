@@ -18,6 +18,7 @@ final class Department {
   /// The next message was written so much earlier.
   var delayMs = 0
   var rules = SenderRules()
+  var markupReader: MarkupReader = { _ in .unread(reason: "it is broken") }
   private var count = 0
   private var last: [UInt8] = []
 
@@ -36,7 +37,8 @@ final class Department {
 
   @discardableResult
   func repeatLast() async throws -> [String] {
-    let recorder = MessageRecorder(table, waiting: { _ in }, doubting: { _, _ in })
+    var recorder = MessageRecorder(table, waiting: { _ in }, doubting: { _, _ in })
+    recorder.markupReader = markupReader
     let outcome = try await recorder.record(MessageEnvelope(last), by: rules, fault: nil)
     await recorder.continueWork()
     return switch outcome {

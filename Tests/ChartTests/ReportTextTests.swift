@@ -87,7 +87,8 @@ import Testing
     let text = lines.map { line("GDT", $0) }.joined(separator: "\r")
     let warnings = try await department.send("ORU^R01", ada, request("1"), text)
     #expect(department.storedReport("1")?.findingsText?.contains("A tear.") == true)
-    #expect(warnings.count == 1 && warnings[0].contains("HTML and RTF"))
+    #expect(warnings.count == 1 && warnings[0].hasSuffix("not turned into text: it is broken"))
+    #expect(department.storedReport("1")?.reportNotice?.hasPrefix("Markup shown.") == true)
   }
 
   @Test(arguments: ["<5 mm nodule.", "<p value> unknown", "{left} A tear."])

@@ -35,12 +35,14 @@ def test_a_root_that_cannot_change_users_is_told_so(tmp_path):
 def test_programs_that_are_there_but_do_not_serve(tmp_path):
     scripts = {"psql": "echo no libpq; exit 127", "tesseract": "echo osd", "patroni": "", "etcd": "echo etcd Version: 3.6.4"}
     scripts["pgbackrest"] = "echo pgBackRest 2.33"
+    scripts["unrtf"] = "exit 1"
     for name, script in scripts.items():
         (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
         (tmp_path / name).chmod(0o755)
     found = findings(tmp_path, "env", f"PATH={tmp_path}:{os.environ['PATH']}")
     for check, cause in {"PostgreSQL": "no libpq", "scans, PDFs": "no English data", "failover": "etcd 3.6.4 lacks"}.items():
         assert found[check].startswith("warning: ") and cause in found[check]
+    assert found["RTF"].startswith("warning: ") and "package unrtf" in found["RTF"]
     assert found["radiology"].startswith("ok: ")
     assert found["pgBackRest"].startswith("warning: pgBackRest 2.33 is too old for PostgreSQL")
 

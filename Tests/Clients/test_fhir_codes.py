@@ -325,6 +325,7 @@ def test_a_short_note_leads_to_its_own_file(site, note, title, expected):
         (["INDICATION||Pulmonary embolism.", "IMP||Normal study."], []),
         (["HISTORY||Pneumonia.~~There is a nodule.", "TECHNIQUE||CT.", "GDT||Pleural effusion."], ["Pleural effusion"]),
         (["GDT||<html><p>No <b>pneumothorax</b>.</p><p>Pleural effusion.</p></html>"], ["Pleural effusion"]),
+        ([r"GDT||{\rtf1 {\deleted Pneumothorax.}\par Pleural effusion.}"], ["Pleural effusion"]),
     ],
 )
 def test_only_the_findings_of_a_message_are_coded(site, lines, expected):

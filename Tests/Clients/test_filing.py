@@ -209,9 +209,22 @@ def test_a_pdf_has_headings_and_begins_with_a_late_addendum(site, chart):
     assert "Background\nINDICATION: Embolism.\nFindings\nLEFT LUNG: Clear.\n" in text
 
 
-def test_a_report_in_html_is_filed_as_it_came(chart):
-    chart.report("F", tx("<html><p>No mass.</p>"), tx("</html>"), answer="AA.*HTML.*")
-    assert chart.files("ATTACHMENT") == {b"<html><p>No mass.</p>\n</html>": "CURRENT"}
+def test_a_report_in_rtf_is_read_and_its_original_is_filed(site, chart):
+    rtf = r"{\rtf1\ansi\ansicpg1252 Gr\'f6\'dfe \u8805?5mm.{\v  Hidden.}\par IMPRESSION: {\strike No }Mass.}"
+    chart.report("F", tx(rtf.replace("\\", "\\E\\")))
+    assert site.send(chart.last).startswith("AA")
+    (report,) = chart.items("REPORT")
+    assert report["findingsText"].startswith("Größe ≥5mm.\nIMPRESSION: Mass.\n[Document") and "reportNotice" not in report
+    assert "Größe ≥5mm." in site.text(*chart.filed("CURRENT"))
+    assert chart.files("ATTACHMENT") == {rtf.encode(): "CURRENT"}
+    chart.report("C", tx("<p>A cyst.</p>"))
+    assert "A cyst." in site.text(chart.filed("SUPERSEDED", "CURRENT")[1])
+    assert chart.files("ATTACHMENT") == {rtf.encode(): "SUPERSEDED", b"<p>A cyst.</p>": "CURRENT"}
+
+
+def test_a_report_in_html_with_a_picture_is_filed_as_it_came(chart):
+    chart.report("F", tx("<html><p>See <img src=a>"), tx("</html>"), answer="AA.*HTML.*picture.*")
+    assert chart.files("ATTACHMENT") == {b"<html><p>See <img src=a>\n</html>": "CURRENT"}
     (report,) = chart.items("REPORT")
     assert "<" not in report["findingsText"] and report["reportNotice"].startswith("Text not shown")
 

@@ -6,6 +6,7 @@ check_radiology() {
   start --volume radiology:/var/lib/gantry "$image"
   expect 10001 podman exec gantry id -u
   expect eng podman exec gantry tesseract --list-langs
+  podman exec gantry unrtf --version 2>/dev/null
   refuses 'No such file' podman exec --user root gantry ls /etc/ssl/certs/ssl-cert-snakeoil.pem
 
   step "a new container takes over from a killed one, and the first patient's page works from outside"

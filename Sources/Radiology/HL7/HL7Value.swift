@@ -16,6 +16,9 @@ public struct HL7Value: Sendable {
     return text.isEmpty ? nil : text
   }
 
+  /// Unescaped, with the blanks around it.
+  package var untrimmedText: String { isNull ? "" : syntax.unescaped(raw) }
+
   /// What becomes of a stored value: nil leaves it alone, an empty text deletes it.
   public var change: String? { isNull ? "" : text }
 

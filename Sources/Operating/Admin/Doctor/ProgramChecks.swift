@@ -15,7 +15,7 @@ enum ProgramChecks {
   /// Only for what is installed.
   static func others() -> [Doctor.Finding] {
     var findings: [Doctor.Finding] = []
-    if (try? RadiologyProgram.path()) != nil { findings += [textReaders(), radiology()] }
+    if (try? RadiologyProgram.path()) != nil { findings += [textReaders(), richText(), radiology()] }
     if ["patroni", "etcd"].allSatisfy(Program.canRun) { findings.append(failover()) }
     if (try? PostgresPrograms.find()) != nil { findings.append(postgresBackup()) }
     return findings
@@ -38,6 +38,13 @@ enum ProgramChecks {
         throw CommandError("Tesseract has no English data")
       }
       return "Tesseract and poppler run"
+    }
+  }
+
+  private static func richText() -> Doctor.Finding {
+    finding("RTF", advice: "; gantry hl7 needs the package unrtf to read reports in RTF") {
+      try ProgramTrial.run("unrtf", "--version")
+      return "unrtf runs"
     }
   }
 

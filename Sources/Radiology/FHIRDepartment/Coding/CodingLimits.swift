@@ -12,7 +12,5 @@ package enum CodingLimits {
   static let pagePixels = 3_300
   /// For all programs that read one document.
   static let readingSecondsMax = 600
-  static let programMemoryBytesMax = 2 << 30
-  static let programOutputBytesMax = 16 << 20
   static let retrySecondsMax = 600
 }

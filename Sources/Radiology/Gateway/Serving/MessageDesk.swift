@@ -44,6 +44,7 @@ package final class MessageDesk: Sendable {
         metadata: ["patient": "\(survivor)", "reason": "\(reason)"])
     }
     (recorder.keepsRefused, recorder.bucket) = (keepsRefused, bucket)
+    recorder.markupReader = MarkupProgram.read
     return recorder
   }
 

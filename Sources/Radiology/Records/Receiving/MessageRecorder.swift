@@ -22,6 +22,7 @@ package struct MessageRecorder: Sendable {
   package var keepsRefused: Bool = true
   /// Nil: documents are not kept.
   package var bucket: DocumentBucket?
+  package var markupReader: MarkupReader = { _ in .unread(reason: "there is no reader") }
 
   /// - Parameters:
   ///   - waiting: is told the reason each time the table cannot be read or written.
@@ -43,9 +44,10 @@ package struct MessageRecorder: Sendable {
   ) async throws -> MessageOutcome {
     var fault: HL7Fault? = known
     var delayMs: Int = 4
+    let readings = try await MarkupReadings(of: envelope, rules, by: markupReader)
     while true {
       do {
-        return try await attempt(envelope, rules, fault)
+        return try await MarkupReadings.$current.withValue(readings) { try await attempt(envelope, rules, fault) }
       } catch let failure as ObjectStoreError {
         return .deferred(reason: failure.description)
       } catch let merge as PatientMerge {

@@ -77,11 +77,14 @@ extension ChartChange {
     var files = try enclosures(in: segments)
     var marks = files.marks
     for markup in MarkupText.all(in: segments) {
-      warn("\(markup.segments[0][5].place): HTML and RTF are not turned into text; send plain text")
-      // Without a document store, the markup is the only copy of the text.
-      guard bucket != nil else { continue }
-      marks.merge(markup.marks) { $1 }
-      files.append(markup.enclosure)
+      if bucket != nil, !markup.isEncapsulated { files.append(markup.enclosure) }
+      switch MarkupReadings.current[markup] {
+      case .text(let text): marks.merge(markup.marks(text: text, isFiled: bucket != nil)) { $1 }
+      case .unread(let reason):
+        warn("\(markup.place): the HTML or RTF is not turned into text: \(reason)")
+        // Without a document store, the markup is the only copy of the text.
+        if bucket != nil { marks.merge(markup.marks(text: nil, isFiled: true)) { $1 } }
+      }
     }
     return (files, marks)
   }

@@ -81,7 +81,9 @@ struct CurrentReport {
   var notices: [String] {
     let lacksDocument = observations.contains { $0.text.contains(Observation.absentDocument.text) }
     let hasMarkup = observations.contains { $0.text.contains(MarkupText.remark) }
+    let showsMarkup = observations.contains { MarkupText.isShown(in: $0.text) }
     return [
+      showsMarkup ? "Markup shown. HTML or RTF was not read. Some of its words may be hidden or struck out." : nil,
       hasMarkup ? "Text not shown. It came in HTML or RTF. Read its document, or the sending system's report." : nil,
       lacksDocument ? "Document not stored. Read it in the sending system." : nil,
       hasText ? correctionNotice : "No text. The sender gave none, or withdrew it.",

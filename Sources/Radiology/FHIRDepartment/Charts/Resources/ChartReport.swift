@@ -25,12 +25,19 @@ struct ChartReport {
 
   init(_ item: Report, documents: [ChartDocument], versions: [VersionItem]) {
     let parts = ReportParts(item)
-    let (findings, addenda) = (parts.findings?.asWords, parts.addenda?.asWords)
+    // HTML or RTF that was read is no second report, so nothing here may send the coder to it.
+    let originals = documents.filter { file in
+      [item.findingsText, item.impressionText].contains { $0?.contains(Self.lineOfOriginal(file)) == true }
+    }
+    func words(_ text: String?) -> String? {
+      originals.reduce(text) { $0?.replacing(Self.lineOfOriginal($1), with: "") }?.asWords
+    }
+    let (findings, addenda) = (words(parts.findings), words(parts.addenda))
     // The coder may take a new line for the end of a section.
-    let background = parts.background?.split(whereSeparator: \.isNewline).joined(separator: " ").asWords
-    let impression = item.words(\.impressionText)
+    let background = words(parts.background)?.split(whereSeparator: \.isNewline).joined(separator: " ").asWords
+    let impression = words(item.words(\.impressionText))
     let lines = [background, findings, impression, addenda].flatMap { $0?.split(separator: "\n") ?? [] }
-    let valid = documents.filter { $0.documentStatus?.isValid == true }
+    let valid = documents.filter { $0.documentStatus?.isValid == true && !originals.map(\.key).contains($0.key) }
     var sent = valid.filter { file in lines.contains { $0.contains(Self.mark(of: file)) } }
     var marks: String?
     if sent.isEmpty {
@@ -64,6 +71,10 @@ struct ChartReport {
   }
 
   var issued: String? { item.instant(\.amendedAt) ?? item.instant(\.finalizedAt) ?? item.instant(\.statusAt) }
+
+  private static func lineOfOriginal(_ file: ChartDocument) -> String {
+    "\n" + DocumentFile.markOfOriginal(file.sha256 ?? "")
+  }
 
   private static func mark(of file: ChartDocument) -> String { DocumentFile.mark(file.sha256 ?? "") }
 

@@ -1,4 +1,5 @@
 internal import Encodings
+internal import Markup
 internal import Records
 
 /// The bytes of a report. They decide whether a program reads them, whatever the sender calls them.
@@ -60,6 +61,8 @@ package struct ReportFile: Sendable {
       throw CodingFailure.lasting("Line \(line): \(fault.message).")
     }
     let isHTML = opening.hasPrefix("<") && ["html", "<body", "<div", "<p>"].contains { opening.contains($0) }
-    return try form == .html || isHTML ? ReportHTML(decoded).text : text
+    guard form == .html || isHTML else { return text }
+    guard let page = try? ReportHTML(decoded) else { throw CodingFailure.markup }
+    return page.text
   }
 }
