@@ -37,6 +37,7 @@ final class ChartChange {
   var uploads: [String: DocumentFile] = [:]
   /// All files that were read from the message, by their digests.
   var received: [String: DocumentFile] = [:]
+  var markupReadings = MarkupReadings()
   let message: HL7Message
   let type: String
   let event: String

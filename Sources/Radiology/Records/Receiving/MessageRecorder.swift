@@ -47,7 +47,7 @@ package struct MessageRecorder: Sendable {
     let readings = try await MarkupReadings(of: envelope, rules, by: markupReader)
     while true {
       do {
-        return try await MarkupReadings.$current.withValue(readings) { try await attempt(envelope, rules, fault) }
+        return try await attempt(envelope, rules, readings, fault)
       } catch let failure as ObjectStoreError {
         return .deferred(reason: failure.description)
       } catch let merge as PatientMerge {
@@ -90,13 +90,15 @@ package struct MessageRecorder: Sendable {
   }
 
   private func attempt(
-    _ envelope: MessageEnvelope, _ rules: SenderRules, _ known: HL7Fault?
+    _ envelope: MessageEnvelope, _ rules: SenderRules, _ readings: MarkupReadings, _ known: HL7Fault?
   ) async throws -> MessageOutcome {
     let set: WorkingSet = WorkingSet(table)
     let partition: String = "MESSAGE#\(RecordKey.digest([envelope.application, envelope.facility, envelope.number]))"
     let reading = Result {
       if let known { throw known }
-      return try ChartChange(envelope, rules, set, bucket)
+      let change = try ChartChange(envelope, rules, set, bucket)
+      change.markupReadings = readings
+      return change
     }
     if case .success = reading, rules.skipsByName(envelope) { return .skipped }
     if case .failure(let fault as HL7Fault) = reading, rules.skips(envelope, refusedFor: fault) { return .skipped }

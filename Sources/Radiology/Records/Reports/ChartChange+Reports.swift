@@ -91,7 +91,7 @@ extension ChartChange {
     var marks = files.marks
     for markup in MarkupText.all(in: segments) {
       if bucket != nil, !markup.isEncapsulated { files.append(markup.enclosure) }
-      switch MarkupReadings.current[markup] {
+      switch markupReadings[markup] {
       case .text(let text): marks.merge(markup.marks(text: text, isFiled: bucket != nil)) { $1 }
       case .unread(let reason):
         warn("\(markup.place): the HTML or RTF is not turned into text: \(reason)")

@@ -64,12 +64,12 @@ struct CurrentReport {
 
   var isSigned: Bool { status?.isSigned == true }
 
-  /// Whether it is signed, and readers get neither a text nor a document.
+  /// Whether it is signed, and readers get no text and no document, or only markup.
   var isUnreadable: Bool {
     let isMissing = observations.allSatisfy {
       $0.role == .background || $0.text.hasPrefix(Observation.absentDocument.text)
     }
-    let hasMarkup = observations.contains { $0.text.contains(MarkupText.remark) }
+    let hasMarkup = observations.contains { $0.text.contains(MarkupText.remark) || MarkupText.isShown(in: $0.text) }
     return isSigned && !endsWithWithdrawal && (isMissing || hasMarkup)
   }
   var hasInheritedText: Bool { !observations[.inherited].isEmpty }

@@ -13,16 +13,13 @@ package typealias MarkupReader = @Sendable ([UInt8]) async throws -> MarkupReadi
 
 /// The readings of one message. They are made before its first attempt, so that all attempts store the same text.
 struct MarkupReadings: Sendable {
-  /// Those of the message that this task applies.
-  @TaskLocal static var current = MarkupReadings()
-
   private static let reportTypes = ["ORU", "MDM"]
   /// Each starts a program.
   private static let textsMax = 50
 
   private var readings: [[UInt8]: MarkupReading] = [:]
 
-  private init() {}
+  init() {}
 
   init(of envelope: MessageEnvelope, _ rules: SenderRules, by read: MarkupReader) async throws {
     guard Self.reportTypes.contains(where: envelope.event.hasPrefix),
