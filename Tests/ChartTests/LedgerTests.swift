@@ -171,6 +171,25 @@ import Testing
     #expect(revenue == [400, 280, 40] && department.doubts == [])
   }
 
+  @Test(arguments: [true, false])
+  func aRefundEndsTheRevenueOrIsADoubt(isCancelled: Bool) async throws {
+    try await tell("CM", price: "400")
+    try await post("1", "PY", "400", "CASH")
+    if isCancelled { try await department.cancelResult("1", for: ada) }
+    try await post("2", "PY", "-400", "CASH")
+    #expect(revenue == [isCancelled ? 0 : 400, 0, 0] && department.doubts == (isCancelled ? [] : [.refunded]))
+  }
+
+  @Test func aMissingPriceIsADoubtAgainWhenItsOrderComesBack() async throws {
+    try await price(("MR1", "500", nil))
+    try await tell("CM")
+    try await department.send("ORU^R01", ada, Department.request("1", "", result: "X", with: [23: ""]))
+    #expect(department.doubts == [])
+    try await department.send(
+      "ORU^R01", ada, Department.request("1", "", result: "F", with: [23: ""]), "OBX|1|TX|REPORT||Clear.")
+    #expect(department.doubts == [.noPrice])
+  }
+
   @Test func paymentsStayWithTheirPatientUnderAClosedCopyOfTheOrder() async throws {
     try await tell("CM", price: "400")
     try await post("1", "PY", "400", "CASH")

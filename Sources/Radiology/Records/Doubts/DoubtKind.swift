@@ -30,6 +30,7 @@ package enum DoubtKind: String, SingleContent, CaseIterable, Sendable {
   case billedOtherwise = "BILLED_OTHERWISE"
   case billedTwice = "BILLED_TWICE"
   case overpaid = "OVERPAID"
+  case refunded = "REFUNDED"
 
   package enum Concern: Sendable {
     /// Whose examination it is.
@@ -50,7 +51,7 @@ package enum DoubtKind: String, SingleContent, CaseIterable, Sendable {
       .care
     case .disputedReport, .unreadableReport, .unsharedText, .otherProcedure, .reportOfCancelledOrder: .report
     case .noPrice, .unpricedContrast, .heldCharge, .unbilledCharge, .billOfCancelledOrder, .billedOtherwise,
-      .billedTwice, .overpaid:
+      .billedTwice, .overpaid, .refunded:
       .bill
     }
   }
@@ -90,6 +91,7 @@ package enum DoubtKind: String, SingleContent, CaseIterable, Sendable {
     case .billedOtherwise: "Check the bill. A sender names another procedure or price than the bill or the order has."
     case .billedTwice: "Perhaps billed twice. A charge has the examination's amount under another code."
     case .overpaid: "Overpaid. Payments and credits exceed the order's charges."
+    case .refunded: "Refunded. Charges are marked as paid, but a payment was taken back."
     }
   }
 

@@ -22,7 +22,11 @@ extension OrderBill {
     // A patient may pay before the examination.
     let isOverpaid = paid > charged && order.orderStatus?.isOpen != true
     try await doubts.keep(.overpaid, while: isOverpaid, detail: Money(cents: paid - charged)?.description)
-    if charged > 0, paid >= charged { try await markAsPaid() }
+    try await markAsPaidIfCovered()
+    let all = try await entries()
+    let refund = all.last { $0.entryKind == .payment && $0.paidAmount?.cents ?? 0 < 0 }
+    let isMarked = all.contains { $0.entryKind == nil && $0.paymentStatus == PaymentStatus.paid }
+    try await doubts.keep(.refunded, while: refund != nil && isMarked && paid < charged, cause: refund?.id)
   }
 
   /// Contrast may have been given although the examination was broken off. So only a person can credit such charges.
@@ -35,7 +39,9 @@ extension OrderBill {
   }
 
   /// Queries of revenue count only the entries with this status. Credits get it too, so that the sum is right.
-  private func markAsPaid() async throws {
+  private func markAsPaidIfCovered() async throws {
+    let (charged, paid) = try await totalCents()
+    guard paid >= charged, try await entries().contains(where: { $0.entryKind == .payment }) else { return }
     for entry in try await entries()
     where entry.entryKind == nil && [PaymentStatus.pending, PaymentStatus.submitted].contains(entry.paymentStatus) {
       Charge(try await set.item(entry.key)).paymentStatus = PaymentStatus.paid
@@ -49,6 +55,7 @@ extension OrderBill {
     try await creditAll()
     let entries = try await entries()
     guard !entries.isEmpty else { return }
+    try await markAsPaidIfCovered()
     let paid = try await totalCents().paid
     let id = "o-\(RecordKey.digest(["closed", order.id, order.patientID]))"
     let closed = try await set.entity(Order.self, id, of: order.patientID, at: time)

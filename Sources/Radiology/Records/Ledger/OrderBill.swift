@@ -17,6 +17,9 @@ struct OrderBill {
   /// Brings the bill and its doubts in line with the order. It reads the chart only if something is to be done.
   func update() async throws {
     if order.orderStatus == .cancelled {
+      // What lacked a price is due again if the order comes back.
+      if order.doubtKinds.contains(.noPrice) { order.billedFor = BillBasis() }
+      if order.doubtKinds.contains(.unpricedContrast) { order.contrastBilledFor = nil }
       for kind in [DoubtKind.noPrice, .unpricedContrast] { try await doubts.close(kind) }
     } else {
       if order.serviceDate != nil {
