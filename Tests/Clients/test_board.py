@@ -222,13 +222,15 @@ def test_allergies_and_a_death_are_plain_to_see(department: Department, page: Wi
     allergies = ["AL1|1||^Latex|MI", "AL1|2||^<b>Iohexol</b>|SV|Shock", "DG1|1||J45^Asthma^I10|||F"]
     department.send("ADT^A08", "HIVES2", "Falk^Ida||19700101" + "|" * 23 + "Y", *allergies, minute=2)
     department.send("ADT^A40", "HIVES1", "Falk^Ida", "MRG|HIVES2^^^NORTH^MR", minute=3)
-    page.expect(".card .alert", "Deceased", "Allergy: <b>Iohexol</b>, Latex")
+    is_alive = "Check whether the patient is alive"
+    page.expect(".card .alert", is_alive, "Deceased", "Allergy: <b>Iohexol</b>, Latex")
     page.expect("#clinical bdi", "<b>Iohexol</b>", "Latex", "Asthma (J45)")
     page.expect("#clinical .death", "Deceased · from HIS@NORTH")
     wall = ask(department.url, "/changes", {"wall": True})[2]
     assert "Fal., I." in wall and "Latex" not in wall and "death" not in wall
     department.send("ADT^A60", "HIVES1", "Falk^Ida", "IAM|1||^Latex|||D", "IAM|2|DA||SV", minute=4)
-    page.expect(".card .alert", "Deceased", "Allergy: <b>Iohexol</b>", "Allergies sent but not stored")
+    doubts = ["Allergies or diagnoses missing", is_alive]
+    page.expect(".card .alert", *doubts, "Deceased", "Allergy: <b>Iohexol</b>", "Allergies sent but not stored")
     page.expect(".ended bdi", "Latex")
     page.expect("li.caution", "Sent but not stored here: allergies.")
 
