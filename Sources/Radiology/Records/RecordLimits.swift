@@ -41,6 +41,8 @@ enum RecordLimits {
   static let reportBytesMax: Int = 300_000
   /// Of the allergies or the diagnoses in one item. A merge may double it, and a profile has both lists.
   static let clinicalListBytesMax = 64_000
+  /// Of the allergies from FHIR clients. They count towards the list, and leave half of it to HL7's senders.
+  static let clientAllergiesBytesMax = clinicalListBytesMax / 2
   /// For one such list in one message.
   static let clinicalStatementsMax = 300
   static let clinicalTextLengthMax = 1_000

@@ -24,6 +24,8 @@ package struct ClinicalEntrySchema: EntrySchema {
   /// The sender's identifier for it.
   package let number = TextAttribute("number")
   package let source = TextAttribute("source")
+  /// Only if the source is FHIR: the origin of the datastore's log.
+  package let datastore = TextAttribute("datastore")
   /// The times of the first and the latest message about it.
   package let firstAt = TextAttribute("firstAt")
   package let at = TextAttribute("at")
