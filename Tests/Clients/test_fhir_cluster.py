@@ -20,6 +20,7 @@ from guarded_documents import TOPOLOGY, GuardedDocuments
 from health_lake import Datastore, ndjson
 from on_disk import files_with
 from signed_cluster import US, allowing, outcome, read_key
+from test_fhir_department import allergy
 from waiting import eventually, until
 
 DENIED, VIEWER = "AccessDeniedException", "http://localhost:3000"
@@ -177,8 +178,9 @@ def test_one_search_of_the_trail_finds_table_and_fhir(guarded):
     reads = ["ReadResource", "SearchWithGet", "SearchWithGet", "SearchEverything"]
     assert guarded.who("PATIENT#p-1", name) == ["PutItem", "CreateResource", *reads, "DeleteResource!"]
     assert "Lovelace" not in json.dumps(guarded.run("audit", "list"))
+    guarded.rest().post(allergy(subject))
     own = guarded.client(read_key(guarded.data / "keys.d/gantry-fhir.credentials"), "dynamodb")
-    assert outcome(own.put_item, TableName="charts", Item=profile) == DENIED
+    until(lambda: "Iohexol" in str(own.scan(TableName="charts")["Items"]))
 
 
 def test_the_trail_names_the_patient_of_a_stored_bundle_or_file(guarded):

@@ -53,7 +53,7 @@ package struct FHIRService: ServiceDescriptor {
 
   package var rights: [TableRight] {
     storage.rights + [.guardService(Self.signingName), .importFromBuckets]
-      + ["FHIR_IMPORT", "FHIR_EXPORT"].map { .writeJobResults($0) } + (storage.orders.map { [.read($0)] } ?? [])
+      + ["FHIR_IMPORT", "FHIR_EXPORT"].map { .writeJobResults($0) } + (storage.orders.map { [.write($0)] } ?? [])
   }
 
   package func settings(at place: ServicePlace) -> [ServiceSetting] {

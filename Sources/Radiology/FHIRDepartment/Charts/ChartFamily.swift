@@ -33,6 +33,8 @@ struct ChartFamily {
 
   var owners: Set<String> { Set(charts.map(\.owner)) }
 
+  var profiles: [Patient] { charts.compactMap(\.profile) }
+
   var retired: [ResourceKey] {
     charts.filter { $0.mergedInto != nil }.map { ResourceKey("Patient", ChartItems.id(ofPatient: $0.patient)) }
   }

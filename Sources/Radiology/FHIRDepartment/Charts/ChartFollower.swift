@@ -46,8 +46,9 @@ package struct ChartFollower: Sendable {
 
   /// Returns if all charts must be read again.
   private func work(_ feed: ChartFeed) async throws {
-    let writer = ChartWriter(table: table, store: store, backlog: backlog)
     var watch = try await ChartWatch(store)
+    let allergies = try await AllergyCopier(store, table: table, from: watch.view)
+    let writer = ChartWriter(table: table, store: store, backlog: backlog, allergies: allergies)
     var sweep: ChartSweep? = ChartSweep(service, table: table.name, store: store)
     while true {
       do {
@@ -57,6 +58,7 @@ package struct ChartFollower: Sendable {
         watch.note(changed: changed)
         guard let foreign = try await watch.patients() else { return }
         backlog.add(foreign)
+        backlog.add(try await allergies.changedCharts(in: watch.view, hasRoom: backlog.hasRoom))
         if backlog.hasRoom { backlog.add(try await sweep?.next() ?? []) }
         for patients in backlog.due { watch.skip(try await writer.show(patients)) }
         backlog.note(trouble: nil)

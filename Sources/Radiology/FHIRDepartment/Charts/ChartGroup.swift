@@ -27,6 +27,7 @@ struct ChartGroup {
 
   var owners: Set<String> { Set(wanted.map(\.owner)) }
   var keys: [ResourceKey] { wanted.flatMap(\.resources).compactMap(ResourceKey.init(of:)) }
+  var profiles: [Patient] { families.flatMap(\.profiles) }
   /// The Patients that were merged into others.
   var retired: [ResourceKey] { families.flatMap(\.retired) }
   /// The resources of visits and orders that came from another person.

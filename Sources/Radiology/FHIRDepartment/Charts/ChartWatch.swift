@@ -12,13 +12,19 @@ struct ChartWatch {
   private static let period = Duration.seconds(3_600)
 
   private let store: ResourceStore
-  private var seen: Int
+  /// As of the last look.
+  private(set) var view: ResourceView
   private var own: Set<Int> = []
   private var due = ContinuousClock.now
   private var checks: [String: Int] = [:]
   private var periodEnd = ContinuousClock.now
 
-  init(_ store: ResourceStore) async throws { (self.store, seen) = (store, try await store.view().count) }
+  init(_ store: ResourceStore) async throws {
+    self.store = store
+    view = try await store.view()
+  }
+
+  private var seen: Int { view.count }
 
   mutating func skip(_ numbers: [Int]) { own.formUnion(numbers) }
 
@@ -33,7 +39,7 @@ struct ChartWatch {
     for type in ChartResources.types where view.count > seen + own.count {
       patients.formUnion(try await changed(type, in: view))
     }
-    (seen, own, due) = (view.count, [], .now + Self.pause)
+    (self.view, own, due) = (view, [], .now + Self.pause)
     if .now >= periodEnd { (checks, periodEnd) = ([:], .now + Self.period) }
     for patient in patients { checks[patient, default: 0] += 1 }
     return patients.filter { checks[$0, default: 0] <= Self.checksMax }

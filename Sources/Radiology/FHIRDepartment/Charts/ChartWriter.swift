@@ -24,6 +24,8 @@ struct ChartWriter {
   let table: RecordTable
   let store: ResourceStore
   let backlog: ChartBacklog
+  /// Nil for a command, which only reads the department's table.
+  var allergies: AllergyCopier?
 
   /// Tells the backlog how each chart fared. Returns the numbers of the new versions.
   func show(_ patients: [String]) async throws -> [Int] {
@@ -91,6 +93,7 @@ struct ChartWriter {
       for key in reading.group.retired + reading.group.moved {
         try await ClientResources(target: key, store: store).update()
       }
+      for profile in reading.group.profiles { try await allergies?.update(profile) }
       backlog.finish(reading.patients)
     } catch {
       for patient in reading.patients { backlog.postpone(patient, after: error) }

@@ -10,6 +10,7 @@ package struct ResourceView: Sendable {
   private static let queryCanceled = "57014"
   private static let pageBytes = 4 << 20
   private static let referrersMax = 1_000
+  private static let stepVersions = 20_000
 
   let head: CommitLog.Head
   let index: IndexSchema
@@ -18,6 +19,9 @@ package struct ResourceView: Sendable {
 
   /// The number of the newest version when the view was made.
   package var count: Int { head.value.mark.count }
+
+  /// Tells this datastore's log from all others. A restore keeps it.
+  package var origin: String { head.value.origin }
 
   /// The time of that version. Each later one has a later time.
   package var timeMs: Int { head.value.timeMs }
@@ -72,6 +76,24 @@ package struct ResourceView: Sendable {
       let rows = try $0.query(sql, [.text(type), .integer(after), .integer(limit)])
       return rows.firstColumn.enumerated().map { ($1, ResourceKey(type, rows.text($0, 1) ?? "")) }
     }
+  }
+
+  /// The ids of the patients whom any version names, of the clients' resources of a type that changed after a number.
+  package func patients(ofClients type: String, changedAfter start: Int) async throws -> Set<String> {
+    let sql = """
+      SELECT DISTINCT unnest(string_to_array(v.patients, ' ')) FROM (
+          SELECT DISTINCT id FROM versions WHERE type = $1 AND number > $2 AND number <= $3 AND owner IS NULL) c,
+        LATERAL (SELECT patients FROM versions WHERE id = c.id AND type = $1 OFFSET 0) v
+      """
+    var patients: Set<String> = []
+    for first in stride(from: start, to: count, by: Self.stepVersions) {
+      let step: [String] = try await read {
+        let rows = try $0.query(sql, [.text(type), .integer(first), .integer(first + Self.stepVersions)])
+        return (0..<rows.count).compactMap { rows.text($0, 0) }
+      }
+      patients.formUnion(step)
+    }
+    return patients
   }
 
   /// The owners that have resources, in the order of their bytes.

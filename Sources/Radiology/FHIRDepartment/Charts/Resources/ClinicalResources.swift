@@ -14,7 +14,7 @@ struct ClinicalResources {
     "RXNORM": "http://www.nlm.nih.gov/research/umls/rxnorm", "NDC": "http://hl7.org/fhir/sid/ndc",
     "WC": "http://www.whocc.no/atc", "ATC": "http://www.whocc.no/atc", "UNII": "http://fdasis.nlm.nih.gov",
   ]
-  private static let categories: [ClinicalKind: String] = [
+  static let categories: [ClinicalKind: String] = [
     .drug: "medication", .food: "food", .environment: "environment",
   ]
   private static let verifications: [ClinicalKind: String] = [
@@ -27,7 +27,9 @@ struct ClinicalResources {
     var resources = chart[Encounter.self].flatMap { visit in visit.diagnoses.map { condition($0, in: visit) } }
     // A merged patient's profile keeps its entries, but the survivor shows them.
     if let profile = chart.profile, chart.mergedInto == nil {
-      resources += profile.allergies.filter { [.active, .inactive].contains($0.status) }.map(allergy)
+      // The clients' own resources show the other entries.
+      let allergies = ClinicalFact.all(.allergies, in: profile.allergyEntries.filter { !$0.isFromFHIR })
+      resources += allergies.filter { [.active, .inactive].contains($0.status) }.map(allergy)
       resources += profile.diagnoses.map { condition($0, in: nil) }
     }
     return resources
