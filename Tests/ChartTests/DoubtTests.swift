@@ -28,6 +28,21 @@ import Testing
     #expect(department.notices("1") == ["Check the patient"])
   }
 
+  @Test(arguments: [("Baby^B", true), ("Baby B", true), ("BABY A", false), ("Baby^Ann", false), ("Baby", false)])
+  func twinsMayDifferOnlyInTheirMiddleNames(given: String, isOther: Bool) async throws {
+    try await department.send("ADT^A28", .init(number: "5", given: "Baby^A"))
+    try await department.order("1", for: .init(number: "5", given: given))
+    #expect(department.doubts == (isOther ? [.otherPerson] : []))
+  }
+
+  @Test func aCorrectionOfThePatientClosesTheDoubtOfTheOrderThatWasRight() async throws {
+    try await department.report("1", for: twin, "Tear.")
+    try await department.order("2", for: .init(number: "1", given: "Sam"))
+    try await department.send("ADT^A08", twin)
+    #expect(department.order("1")?.doubtKinds == [] && department.notices("1") == [])
+    #expect(department.order("2")?.doubtKinds == [.otherPerson])
+  }
+
   @Test func aSettledDoubtHasAnAuditEntryAndStaysSettled() async throws {
     try await department.report("1", for: twin, "Tear.")
     try await department.settle(.otherPerson)

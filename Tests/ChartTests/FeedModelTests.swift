@@ -29,7 +29,8 @@ private struct FeedModel {
   struct Details: Equatable {
     let code: String?
     let side: String?
-    let alerts: String?
+    /// It is the alert too.
+    let reason: String?
   }
 
   struct Message {
@@ -111,8 +112,9 @@ private struct FeedModel {
   }
 
   private mutating func orderMessage(_ control: String, _ order: String, isOfTwin: Bool = false) -> Message {
-    let details = Details(code: pick(["K1", "K2", "K3"]), side: pick(["Left", "Right"]), alerts: "Alert \(written)")
-    let fields = [13: details.alerts ?? "", 23: pick(["", "100", "250"]), 46: details.side ?? ""]
+    let details = Details(code: pick(["K1", "K2", "K3"]), side: pick(["Left", "Right"]), reason: "Reason \(written)")
+    let reason = details.reason ?? ""
+    let fields = [13: "Alert \(reason)", 23: pick(["", "100", "250"]), 31: "^\(reason)", 46: details.side ?? ""]
     let request = Department.request(order, details.code ?? "", with: fields)
     var message = write("ORM^O01", [control, request], order, isOfTwin: isOfTwin)
     message.details = details
@@ -131,7 +133,7 @@ private struct FeedModel {
   private mutating func deliver(_ message: Message) async throws {
     if random.chance(1, in: 8) { department.store.faults.withLock { $0 = [.refusal] } }
     let replaced = accepted.last {
-      $0.details != nil && $0.details?.alerts == department.order(message.order)?.medicalAlerts
+      $0.details != nil && $0.details?.reason == department.order(message.order)?.clinicalIndication
     }
     let warnings = try await department.deliver(message.bytes)
     #expect(!warnings.contains { $0.hasPrefix("refused") }, "\(warnings) \(run)")
@@ -150,17 +152,22 @@ private struct FeedModel {
     _ details: Details, of message: Message, in order: Order, replacing replaced: Message?, warnings: [String]
   ) {
     let earlier = accepted.filter { $0.order == message.order && $0.details != nil }
-    let stored = Details(code: order.procedureCode, side: order.laterality, alerts: order.medicalAlerts)
+    let stored = Details(code: order.procedureCode, side: order.laterality, reason: order.clinicalIndication)
     guard !earlier.contains(where: { $0.sender == message.sender && $0.turn > message.turn }) else {
-      #expect(stored.alerts != details.alerts && warnings.contains { $0.contains("is late") }, run)
+      #expect(stored.reason != details.reason && warnings.contains { $0.contains("is late") }, run)
       return
     }
     #expect(stored == details, run)
+    // The last alert of each sender stays.
+    let alerts = order.medicalAlerts?.split(separator: "; ").map(String.init) ?? []
+    for sent in Dictionary(grouping: earlier + [message], by: \.sender).values {
+      #expect(alerts.contains("Alert \(sent.max { $0.turn < $1.turn }?.details?.reason ?? "")"), run)
+    }
     // A change that replaces one with a later time asks a person.
     guard let replaced, replaced.turn > Self.orders.count, clockMs(of: replaced) > clockMs(of: message) else { return }
     #expect(
       department.all(Doubt.self).contains {
-        $0.isOpen && $0.doubtDetail?.contains("is \(details.alerts ?? "")") == true
+        $0.isOpen && $0.doubtDetail?.contains("is \(details.reason ?? "")") == true
       }, run)
   }
 

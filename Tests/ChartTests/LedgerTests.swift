@@ -110,6 +110,70 @@ import Testing
     #expect(bill == ["CT1 -150", "CT1 150", "DYE 150"] && department.doubts == [])
   }
 
+  @Test(arguments: [("71250", "420", true), ("Q9967", "400", false)])
+  func onlyASupplyStandsBesideGantrysOwnChargeWithoutADoubt(code: String, amount: String, isDoubt: Bool) async throws {
+    try await tell("CM", price: "400")
+    try await post("7", "CG", amount, code)
+    #expect(bill.count == 2 && department.doubts == (isDoubt ? [.billedTwice] : []))
+  }
+
+  @Test(arguments: ["IP", "CM"])
+  func aChargeOfZeroDoesNotWipeTheBill(first: String) async throws {
+    try await tell(first, price: "400")
+    try await post("7", "CG", "0.0000")
+    try await tell("CM", price: "400")
+    #expect(bill == ["CT1 0", "CT1 400"] && department.doubts == [.billedOtherwise])
+  }
+
+  @Test(arguments: ["CG", "PY"], [false, true])
+  func anEqualEntryThatNoIdTellsApartIsDoubted(type: String, fromAnother: Bool) async throws {
+    try await tell("CM", price: "400")
+    for sender in ["RIS", fromAnother ? "DESK" : "RIS"] {
+      #expect(department.doubts == [])
+      department.sender = sender
+      try await post(fromAnother ? "1" : "", type, "50", "Q9967")
+    }
+    #expect(bill.count == 3 && department.doubts == [.sentTwice])
+  }
+
+  @Test func aCreditWithoutItsChargeIsDoubtedUntilThatComes() async throws {
+    try await tell("CM", price: "400")
+    try await post("7", "CD", "80", "Q9967")
+    #expect(department.doubts == [.creditWithoutCharge])
+    try await post("7", "CG", "80", "Q9967")
+    #expect(department.owed(by: ada) == ["CT1 400"] && department.doubts == [])
+  }
+
+  @Test func aCreditThatOvertakesItsChargeEndsTheBillToo() async throws {
+    try await tell("CM", price: "400")
+    try await post("7", "CD", "400")
+    department.delayMs = 600_000
+    try await post("7", "CG", "400")
+    #expect(bill == ["CT1 -400", "CT1 400"] && department.doubts == [])
+  }
+
+  @Test func whatItsSenderHasCreditedIsNotBilledAnew() async throws {
+    func report(_ status: String, _ text: String...) async throws {
+      let request = Department.request("1", "", result: status, with: [23: ""])
+      try await department.deliver(department.write("ORU^R01", ada, [request] + text))
+    }
+    try await tell("CM", price: "400")
+    try await post("7", "CG", "80", with: [26: "26"])
+    try await report("X")
+    try await post("7", "CD", "80", with: [26: "26"])
+    try await report("F", "OBX|1|TX|REPORT||Clear.")
+    #expect(department.owed(by: ada) == ["CT1 400"] && department.doubts == [])
+  }
+
+  @Test func eachSideMayHaveItsCharge() async throws {
+    try await tell("CM")
+    for side in ["LT", "RT"] { try await post(side, "CG", "400", with: [26: side]) }
+    #expect(bill == ["CT1 400", "CT1 400"] && department.doubts == [])
+  }
+
+  @Test(arguments: ["1250", "1250,00", "$1,250.00", "1.250,00 €"])
+  func anAmountMayLookAsInASpreadsheet(text: String) throws { #expect(try Money(typed: text).cents == 125_000) }
+
   @Test func aSecondChargeForTheExaminationIsDoubtedUntilTheFirstIsCredited() async throws {
     try await tell("CM")
     try await post("7", "CG", "400")
@@ -175,7 +239,9 @@ import Testing
   func aRefundEndsTheRevenueOrIsADoubt(isCancelled: Bool) async throws {
     try await tell("CM", price: "400")
     try await post("1", "PY", "400", "CASH")
-    if isCancelled { try await department.cancelResult("1", for: ada) }
+    if isCancelled {
+      try await department.send("ORU^R01", ada, Department.request("1", "", result: "X", with: [23: ""]))
+    }
     try await post("2", "PY", "-400", "CASH")
     #expect(revenue == [isCancelled ? 0 : 400, 0, 0] && department.doubts == (isCancelled ? [] : [.refunded]))
   }
@@ -237,7 +303,7 @@ import Testing
     #expect(bill == ["CT1 400", "Q1 -40", "Q1 40"] && department.doubts == [.unpricedContrast])
     await #expect(throws: (any Error).self) { try await department.settle(.unpricedContrast, apply) }
     try await department.settle(.unpricedContrast, .apply(amount: "50", code: nil))
-    try await department.report("1", for: ada, "Clear.", on: "CT1^CT chest")
+    try await tell("XO", price: "400")
     #expect(bill == ["CT1 400", "Q1 -40", "Q1 40", "Q1 50"] && department.doubts == [])
   }
 
@@ -250,7 +316,7 @@ import Testing
     #expect(bill == ["CT1 400", "G1 90"])
   }
 
-  @Test(arguments: ["1,200", "1.200", "-5", "$5", "", "1.234,50"])
+  @Test(arguments: ["1,200", "1.200", "-5", "", "0.125", "1,234,50"])
   func anAmountWithTwoMeaningsIsRefused(text: String) {
     #expect(throws: (any Error).self) { try Money(typed: text) }
   }

@@ -58,6 +58,41 @@ import Testing
     #expect(department.doubts == [.disputedOrder])
   }
 
+  @Test func aChangeThatRepeatsItsSendersOldSideIsADoubt() async throws {
+    try await department.deliver(order("NW", "left", from: "HIS"))
+    try await department.deliver(order("SC", "left", from: "DESK"))
+    try await department.deliver(order("XO", "right", from: "DESK"))
+    #expect(department.doubts == [])
+    try await department.deliver(order("XO", "left", from: "HIS"))
+    #expect(department.doubts == [.disputedOrder])
+  }
+
+  private func alert(_ text: String, in control: String, from sender: String) async throws {
+    department.sender = sender
+    try await department.send("ORM^O01", ada, control, Department.request("1", with: [13: text]))
+  }
+
+  @Test(arguments: [("ORC|XO||1", "RIS"), ("ORC|SC||1||IP", "RIS"), ("ORC|SC||1||IP", "HIS")])
+  func anotherSenderOrAStatusAddsAnAlert(control: String, sender: String) async throws {
+    try await alert("Pacemaker", in: "ORC|NW||1", from: "HIS")
+    for _ in 1...2 { try await alert("Claustrophobia", in: control, from: sender) }
+    #expect(department.order("1")?.medicalAlerts == "Pacemaker; Claustrophobia" && department.doubts == [])
+  }
+
+  @Test func aNewOrderThatArrivesLastAddsItsAlert() async throws {
+    try await alert("Claustrophobia", in: "ORC|XO||1", from: "RIS")
+    try await alert("Pacemaker", in: "ORC|NW||1", from: "HIS")
+    #expect(department.order("1")?.medicalAlerts == "Claustrophobia; Pacemaker")
+  }
+
+  @Test(arguments: ["HIS", "RIS"])
+  func deletingAnotherSendersAlertIsADoubt(sender: String) async throws {
+    try await alert("Pacemaker", in: "ORC|NW||1", from: "HIS")
+    try await alert("\"\"", in: "ORC|XO||1", from: sender)
+    #expect(department.order("1")?.medicalAlerts == nil)
+    #expect(department.doubts == (sender == "HIS" ? [] : [.disputedOrder]))
+  }
+
   @Test func aCancellationFromAClockThatIsBehindCounts() async throws {
     try await department.send("ORM^O01", ada, "ORC|SC||1||IP")
     department.sender = "HIS"

@@ -31,7 +31,8 @@ struct ShowDoubtCommand: AsyncParsableCommand {
       if let value = field.value { table.add([field.key, value.printable]) }
     }
     for fact in entry.facts { table.add([fact.name, fact.value.printable]) }
-    return "\(entry.explanation.printable)\n\n\(table.text)\n\(options.commands(for: entry))"
+    let advice = entry.correction.map { "\n\($0)" } ?? ""
+    return "\(entry.explanation.printable)\(advice)\n\n\(table.text)\n\(options.commands(for: entry))"
   }
 
   private func document(_ entry: DoubtEntry) -> JSONValue {

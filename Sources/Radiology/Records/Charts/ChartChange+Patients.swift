@@ -25,7 +25,7 @@ extension ChartChange {
     if prior == nil, let match, search.isOutdated(for: match) {
       warn("PID-3: the number was merged or changed; the patient's details are unchanged")
     } else {
-      try updateDemographics(group, name, of: person, in: patient)
+      try await updateDemographics(group, name, of: person, in: patient)
     }
     for known in [before, person] { known.note(in: patient) }
     if type == "ADT", patient.registeredBy == nil { patient.registeredBy = envelope.facility }
@@ -43,15 +43,17 @@ extension ChartChange {
     }
   }
 
-  private func updateDemographics(_ group: HL7Message, _ name: HL7Value, of person: Person, in patient: Patient) throws
+  private func updateDemographics(_ group: HL7Message, _ name: HL7Value, of person: Person, in patient: Patient)
+    async throws
   {
     let isCorrection = event == "A08" || event == "A31"
     let sex = Self.genders[group["PID"][8][1].text?.uppercased() ?? ""]
     let before = Self.describe(patient)
-    if !isCorrection, event != "A40", event != "A47", isAnother(person, sex: sex, than: patient), rules.decision == nil
+    if !isCorrection, event != "A40", event != "A47", isAnother(person, named: name, sex: sex, than: patient),
+      rules.decision == nil
     {
-      let sent = [name[1, 1].text, name[2].text, person.born, sex].compactMap(\.self).joined(separator: ", ")
-      otherPerson = "the message has \(sent)"
+      let sent = [name[1, 1].text, name[2].text, name[3].text, person.born, sex]
+      otherPerson = Self.otherPerson(sent.compactMap(\.self).joined(separator: ", "))
     }
     guard type == "ADT" else {
       // Orders and reports carry copies that may be stale. They never overrule the registration, and a twin's fill in nothing.
@@ -60,6 +62,7 @@ extension ChartChange {
     }
     let stamp = stamp(isCorrection ? .correction : patient.isNew ? .opening : .statement)
     try copyDemographics(group, name, to: patient, by: stamp)
+    if isCorrection, !patient.isNew, Self.describe(patient) != before { try await clearOrders(of: patient) }
     let personal: [Patient.TextField] = [\.lastName, \.firstName, \.dateOfBirth, \.gender]
     if let otherPerson {
       doubt(.otherPerson, of: patient, nil, detail: "\(otherPerson); the chart had \(before)")
@@ -71,19 +74,37 @@ extension ChartChange {
     }
   }
 
+  /// Closes the doubts of the orders that came with the details that the patient has now.
+  private func clearOrders(of patient: Patient) async throws {
+    let chart = try await set.look(atChartOf: patient.patientID, filter: Order.with(\.openDoubts))
+    for seen in chart.all(Order.self) where seen.doubtKinds.contains(.otherPerson) {
+      let order = Order(try await set.item(seen.key))
+      try await set.doubts(of: order).close(.otherPerson, cause: Self.otherPerson(Self.describe(patient)))
+      try await set.updateNotices(of: order)
+    }
+  }
+
+  private static func otherPerson(_ details: String) -> String { "the message has \(details)" }
+
   private static func describe(_ patient: Patient) -> String {
-    [patient.lastName, patient.firstName, patient.dateOfBirth, patient.gender].compactMap(\.self).joined(
-      separator: ", ")
+    [patient.lastName, patient.firstName, patient.middleName, patient.dateOfBirth, patient.gender].compactMap(\.self)
+      .joined(
+        separator: ", ")
   }
 
   /// Warns of each difference. A system that knows only ASCII may spell a name otherwise.
-  private func isAnother(_ person: Person, sex: String?, than patient: Patient) -> Bool {
+  private func isAnother(_ person: Person, named name: HL7Value, sex: String?, than patient: Patient) -> Bool {
     let likeness = person.likeness(to: patient)
     let hasOtherSex = Set([sex, patient.gender]) == ["FEMALE", "MALE"]
     if likeness.born == false { warn("PID-7: the patient had another date of birth; check the record number") }
     if likeness.given == false { warn("PID-5: the patient had another given name; check the record number") }
     if hasOtherSex { warn("PID-8: the patient had another sex; check the record number") }
-    return likeness.born == false || hasOtherSex || (likeness.given == false && !person.spellsName(of: patient))
+    let names = GivenNames(name[2].text, name[3].text)
+    let known = GivenNames(patient.firstName, patient.middleName)
+    let hasOtherName =
+      likeness.given == false
+      ? !person.spellsName(of: patient) && !names.agree(with: known) : names.haveOtherInitial(than: known)
+    return likeness.born == false || hasOtherSex || hasOtherName
   }
 
   private func legalName(_ field: HL7Value) throws -> HL7Value {

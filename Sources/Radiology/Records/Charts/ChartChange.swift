@@ -144,7 +144,7 @@ final class ChartChange {
     let opened = set.openedDoubts
     for doubt in opened { envelope.describe(in: doubt, as: ChartKind.doubt.rawValue) }
     guard warnings.isEmpty else { return }
-    for kind in opened.compactMap(\.doubtKind) { warn("held for a person: \(kind.title.lowercased())") }
+    for kind in opened.compactMap(\.doubtKind) { warn("a person is asked: \(kind.title.lowercased())") }
   }
 
   func stamp(_ weight: Stamp.Weight) -> Stamp { Stamp(sender: envelope.sender, ms: time.ms, weight: weight) }

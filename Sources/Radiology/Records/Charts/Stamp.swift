@@ -84,6 +84,12 @@ extension Entity {
     abs(item.signedMs(of: sender, for: Self.name(field)))
   }
 
+  /// Whether another sender has stated it.
+  func isShared<Value>(_ field: Field<Value>, with sender: String) -> Bool {
+    let name = Self.name(field)
+    return item.allSignedMs(for: name).count > (item.signedMs(of: sender, for: name) == 0 ? 0 : 1)
+  }
+
   /// Whether the message that placed the order or registered the patient has set the present value.
   func isFromOpening<Value>(_ field: Field<Value>) -> Bool {
     item.allSignedMs(for: Self.name(field)).contains(-timeMs(of: field))

@@ -45,6 +45,9 @@ extension DoubtEntry {
     }
   }
 
+  /// What a sender must do if the chart is wrong.
+  package var correction: String? { source == .chart ? DoubtKind(rawValue: kind)?.correction : nil }
+
   /// Whether `gantry doubts apply` can do something about it.
   package var hasRemedy: Bool { source == .chart && !remedies.isEmpty }
 

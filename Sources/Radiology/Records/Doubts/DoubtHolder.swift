@@ -45,6 +45,11 @@ struct DoubtHolder<Schema: DoubtedSchema> {
     }
   }
 
+  func close(_ kind: DoubtKind, cause: String) async throws {
+    let id = id(kind, cause)
+    if holder.openDoubts.contains(where: { $0.id == id }) { try await settle(id, by: nil) }
+  }
+
   /// - Parameter person: nil if the cause has gone.
   func settle(_ id: String, by person: String?) async throws {
     holder.openDoubts.removeAll { $0.id == id }

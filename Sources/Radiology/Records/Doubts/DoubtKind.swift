@@ -29,6 +29,8 @@ package enum DoubtKind: String, SingleContent, CaseIterable, Sendable {
   case billOfCancelledOrder = "BILL_OF_CANCELLED_ORDER"
   case billedOtherwise = "BILLED_OTHERWISE"
   case billedTwice = "BILLED_TWICE"
+  case sentTwice = "SENT_TWICE"
+  case creditWithoutCharge = "CREDIT_WITHOUT_CHARGE"
   case overpaid = "OVERPAID"
   case refunded = "REFUNDED"
 
@@ -51,7 +53,7 @@ package enum DoubtKind: String, SingleContent, CaseIterable, Sendable {
       .care
     case .disputedReport, .unreadableReport, .unsharedText, .otherProcedure, .reportOfCancelledOrder: .report
     case .noPrice, .unpricedContrast, .heldCharge, .unbilledCharge, .billOfCancelledOrder, .billedOtherwise,
-      .billedTwice, .overpaid, .refunded:
+      .billedTwice, .sentTwice, .creditWithoutCharge, .overpaid, .refunded:
       .bill
     }
   }
@@ -83,15 +85,30 @@ package enum DoubtKind: String, SingleContent, CaseIterable, Sendable {
     case .unsharedText: "See the other reports. A text for another examination may cover this one too."
     case .otherProcedure: "Another procedure. The report and its order name different ones."
     case .reportOfCancelledOrder: "Order cancelled. The sender has cancelled the order, but not its report."
-    case .noPrice: "No price. The examination is completed, and is not billed."
+    case .noPrice: "No price. The examination is completed, and Gantry has not billed it."
     case .unpricedContrast: "Contrast not billed. It has no price, or the images leave agent or volume unclear."
     case .heldCharge: "Charge held. It came for a cancelled order, and is not billed."
     case .unbilledCharge: "Charge not billed. It came in a message other than DFT."
     case .billOfCancelledOrder: "Cancelled but billed. The order has charges that nobody has credited."
-    case .billedOtherwise: "Check the bill. A sender names another procedure or price than the bill or the order has."
-    case .billedTwice: "Perhaps billed twice. A charge has the examination's amount under another code."
+    case .billedOtherwise:
+      "Check the bill. A sender has charged the examination twice, or names another procedure or price."
+    case .billedTwice: "Perhaps billed twice. A sender's charge under another code may be for the examination too."
+    case .sentTwice: "Perhaps sent twice. No transaction id tells an entry from an equal one."
+    case .creditWithoutCharge: "Credit without charge. The order has no such charge, or a smaller one."
     case .overpaid: "Overpaid. Payments and credits exceed the order's charges."
     case .refunded: "Refunded. Charges are marked as paid, but a payment was taken back."
+    }
+  }
+
+  /// What a sender must do if the chart is wrong. Nil where the explanation tells.
+  var correction: String? {
+    switch self {
+    case .otherPerson: "ADT A45 moves an order to the right patient, and A08 corrects a patient."
+    case .disputedIdentity: "ADT A08 corrects the patient."
+    case .disputedOrder, .severalSides, .lostSide: "An order message with ORC-1 XO corrects the order."
+    case .billedOtherwise, .sentTwice, .creditWithoutCharge, .overpaid:
+      "A DFT message corrects the bill: with a charge, a credit, or a payment with the other sign."
+    default: nil
     }
   }
 

@@ -5,8 +5,8 @@ struct OrderReview {
   /// A wrong value in one of these may harm the patient, or keep the order from its scanner.
   private static var watched: [Order.TextField] {
     [
-      \.procedureCode, \.procedureDescription, \.laterality, \.medicalAlerts, \.patientState, \.ambulatoryStatus,
-      \.clinicalIndication, \.priority, \.modality, \.scheduledDatetime, \.heldAt,
+      \.procedureCode, \.procedureDescription, \.laterality, \.ambulatoryStatus, \.clinicalIndication, \.priority,
+      \.modality, \.scheduledDatetime, \.heldAt,
     ]
   }
 
@@ -19,7 +19,7 @@ struct OrderReview {
   private var isOpen: Bool { order.orderStatus?.isOpen == true }
 
   func review(_ details: OrderDetails, of request: OrderRequest, weight: Stamp.Weight) async throws {
-    try await reviewDisputes(isChange: request.role == .change || request.hasReport)
+    try await reviewDisputes(details, isChange: request.role == .change || request.hasReport)
     try await reviewSide()
     let isLate = order.isLate(change.stamp(.statement), for: \.charge)
     if request.role == .result, !isLate, let price = details.priceLeftOut(of: order) {
@@ -40,13 +40,19 @@ struct OrderReview {
   }
 
   /// Between senders the message that arrives later counts. That is no proof if its clock or its content says otherwise.
-  private func reviewDisputes(isChange: Bool) async throws {
+  private func reviewDisputes(_ details: OrderDetails, isChange: Bool) async throws {
     let stamp = change.stamp(.statement)
     var disputed = Self.watched.filter {
       order.wasOverruledAgainstClocks(in: $0, by: stamp) && !before.isFromOpening($0)
     }
-    if !isChange, disputed.isEmpty, undoesAnotherSender(stamp.sender) {
+    // An indication from OBR-13 follows the alerts, which only add up.
+    if order.clinicalIndication == order.medicalAlerts { disputed.removeAll { $0 == \.clinicalIndication } }
+    let mayBeStale = !isChange || repeatsItself(details, stamp.sender)
+    if mayBeStale, disputed.isEmpty, undoesAnotherSender(stamp.sender) {
       disputed = [\.procedureDescription, \.laterality]
+    }
+    disputed += AlertList.fields.filter {
+      before.isShared($0, with: stamp.sender) && !AlertList(order[$0]).missing(of: AlertList(before[$0])).isEmpty
     }
     var changes = disputed.filter { before[$0] != order[$0] }.map {
       Self.describe(Order.name($0), before[$0], order[$0])
@@ -56,6 +62,11 @@ struct OrderReview {
     }
     guard !changes.isEmpty || !disputed.isEmpty else { return }
     try await doubts.raise(.disputedOrder, detail: changes.joined(separator: "; "), cause: change.envelope.id)
+  }
+
+  /// A change of something else repeats the procedure as its sender has it.
+  private func repeatsItself(_ details: OrderDetails, _ sender: String) -> Bool {
+    before.namedProcedures.contains { $0.sender == sender && $0.digest == details.procedureDigest }
   }
 
   /// A status message repeats the details that its sender knows. Those may be from before another sender's change.

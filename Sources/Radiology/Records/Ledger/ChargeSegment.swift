@@ -41,7 +41,8 @@ struct ChargeSegment {
     let text = price.text ?? ""
     let quantity = segment[10].text ?? "1"
     guard let unit = Money(text.trimmingPrefix("-")) else {
-      throw price.fault(.dataType, "the charge is no amount such as 120.50")
+      let advice = segment[11].isEmpty && !text.isEmpty ? "; send the total in FT1-11" : ""
+      throw price.fault(.dataType, "the charge is no amount such as 120.50\(advice)")
     }
     let count = segment[11].isEmpty ? Money(quantity.trimmingPrefix("-")) : Money("1")
     guard let total = count.flatMap({ unit.times($0, rounding: false) }) else {

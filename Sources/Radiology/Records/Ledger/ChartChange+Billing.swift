@@ -40,8 +40,14 @@ extension ChartChange {
       let identity = [order.id] + charge.identity(in: envelope.id)
       seen.append(identity)
       let bill = bill(of: order)
-      let content = try await content(of: charge, in: bill, identity: identity + ["\(seen.count { $0 == identity })"])
+      var content = try await content(of: charge, in: bill, identity: identity + ["\(seen.count { $0 == identity })"])
+      // Each sender has its own ids.
+      let isOthersID = order.postings.contains {
+        $0.posting == content.posting && $0.sender ?? envelope.sender != envelope.sender
+      }
+      if isOthersID { content.posting = RecordKey.digest([content.posting ?? "", envelope.sender]) }
       if let warning = try await bill.post(charge, content) { warn("\(charge.segment[2].place): \(warning)") }
+      if isOthersID || charge.segment[2].isEmpty { try await bill.doubtIfRepeated(content) }
       try await bill.reviewBalance()
       if order.procedureCorrectedAt != nil { try await set.updateNotices(of: order) }
     }
@@ -63,7 +69,9 @@ extension ChartChange {
     let fields = OrderFields(group: own ?? transaction, referrer: transaction)
     let order = try await order(fields, of: patient.patientID)
     guard order.text(\.orderStatus) != nil || fields.control[5].text == "CM" else {
-      throw fields.filler.or(fields.placer).fault(.unknownKey, "the order is unknown; send it before its charges")
+      let advice = filler == nil ? "" : ", or name its placer number in ORC-2"
+      throw fields.filler.or(fields.placer).fault(
+        .unknownKey, "the order is unknown; send it before its charges\(advice)")
     }
     try await OrderChange(fields, of: order, beside: group, by: self).apply(in: encounter)
     return order
@@ -77,6 +85,7 @@ extension ChartChange {
     var content = ChargeCopy([
       \.amount: (charge.kind == .credit ? -charge.amount : charge.amount).description,
       \.procedureCode: code ?? bill.order.procedureCode, \.serviceDate: day, \.posting: RecordKey.digest(identity),
+      \.sender: envelope.sender,
       \.modifiers: try bounded(charge.modifiers, RecordLimits.identifierLengthMax, charge.segment[26]),
     ])
     // An earlier release stored no modifiers. Its entry with this posting and amount is this very charge.

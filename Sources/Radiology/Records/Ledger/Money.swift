@@ -24,11 +24,15 @@ package struct Money: Hashable, Sendable, CustomStringConvertible {
     self.cents = cents
   }
 
-  /// Reads what a person has typed: `120.50` or `120,50`. `1,200` and `1.200` have two meanings, and are refused.
+  /// Reads what a person has typed: `120,50` or `$1,200.50`. `1,200` and `1.200` have two meanings, and are refused.
   package init(typed text: String) throws {
-    let pointed = text.replacing(",", with: ".")
+    var bare = text.replacing(/^[$€£]\s?|\s?[$€£]$/, with: "")
+    if let grouped = bare.wholeMatch(of: /(\d{1,3}(?:,\d{3})+)\.(\d\d)|(\d{1,3}(?:\.\d{3})+),(\d\d)/) {
+      bare = "\((grouped.1 ?? grouped.3 ?? "").filter(\.isNumber)).\(grouped.2 ?? grouped.4 ?? "")"
+    }
+    let pointed = bare.replacing(",", with: ".")
     guard pointed.drop(while: { $0 != "." }).count <= ".00".count, let money = Money(pointed) else {
-      throw CommandError("an amount looks like 1200.50: no sign, no currency and no separator of thousands")
+      throw CommandError("an amount looks like 1200.50: it has no sign and at most two decimals")
     }
     self = money
   }

@@ -1,4 +1,5 @@
 internal import HL7
+internal import Items
 
 /// What follows from all of an order's entries together.
 extension OrderBill {
@@ -16,8 +17,7 @@ extension OrderBill {
     let isChanged = order.billChanges != before?.billChanges || order.orderStatus != before?.orderStatus
     // Gantry's own entries alone give no cause.
     guard !order.postings.isEmpty, isChanged || order.postings != before?.postings else { return }
-    let twin = try await twinOfExamination()
-    try await doubts.keep(.billedTwice, while: twin != nil, detail: twin?.procedureCode, cause: twin?.id)
+    try await reviewCharges()
     let (charged, paid) = try await totalCents()
     // A patient may pay before the examination.
     let isOverpaid = paid > charged && order.orderStatus?.isOpen != true
@@ -27,6 +27,20 @@ extension OrderBill {
     let refund = all.last { $0.entryKind == .payment && $0.paidAmount?.cents ?? 0 < 0 }
     let isMarked = all.contains { $0.entryKind == nil && $0.paymentStatus == PaymentStatus.paid }
     try await doubts.keep(.refunded, while: refund != nil && isMarked && paid < charged, cause: refund?.id)
+  }
+
+  private func reviewCharges() async throws {
+    let twin = try await twinOfExamination()
+    let own = copy(of: try await entry(for: .examination)).summary
+    let detail = twin.map { "\(copy(of: $0).summary) beside \(own)" }
+    try await doubts.keep(.billedTwice, while: twin != nil, detail: detail, cause: twin?.id)
+    let open = try await openEntries().filter { $0.entryKind == nil }
+    let stray = open.first { entry in
+      let amounts = open.filter { $0.procedureCode == entry.procedureCode }.compactMap(\.chargeAmount)
+      return entry.chargeAmount?.isNegative == true && amounts.compactMap { Money($0)?.cents }.reduce(0, +) < 0
+    }
+    let credit = stray.map { copy(of: $0).summary }
+    try await doubts.keep(.creditWithoutCharge, while: stray != nil, detail: credit, cause: stray?.id)
   }
 
   /// Contrast may have been given although the examination was broken off. So only a person can credit such charges.

@@ -9,9 +9,8 @@ extension OrderBill {
     if try await isRepeat(segment, content) { return "it was already billed" }
     switch segment.kind {
     case .charge where order.orderStatus == .cancelled:
-      let detail = "\(content.procedureCode ?? "") \(content.amount ?? "")"
-      try await doubts.raise(.heldCharge, detail: detail, cause: "\(content.posting ?? "") \(detail)")?.heldCharge =
-        content
+      let cause = "\(content.posting ?? "") \(content.summary)"
+      try await doubts.raise(.heldCharge, detail: content.summary, cause: cause)?.heldCharge = content
     case .charge: try await charge(content, isExamination: segment.isExamination(order.procedureCode))
     case .credit:
       if try await adoptCredit(content) { return "it was already credited" }
@@ -20,6 +19,18 @@ extension OrderBill {
     case .payment, .adjustment: try await addSettlement(segment, content)
     }
     return nil
+  }
+
+  /// For a posting that no id tells from others. Equal ones of one message are meant.
+  func doubtIfRepeated(_ content: ChargeCopy) async throws {
+    let posted = try await entries().filter { posting(of: $0) != nil }
+    guard let added = posted.first(where: { $0.isNew && $0.posting == content.posting }) else { return }
+    var seen = copy(of: added)
+    let isRepeated = posted.contains {
+      !$0.isNew && seen.isSame(as: $0) && $0.paidAmount == added.paidAmount && $0.serviceDate == added.serviceDate
+    }
+    seen.amount = added.paidAmount?.description ?? seen.amount
+    if isRepeated { try await doubts.raise(.sentTwice, detail: seen.summary, cause: added.id) }
   }
 
   /// A person bills a charge that came for a cancelled order.
@@ -59,9 +70,16 @@ extension OrderBill {
     let isOpen = try await isOpen(present)
     if isOpen, posting(of: present) != nil {
       try await addPosted(content)
-      return try await doubt(content)
+      let isOtherSide = Set([present.modifiers, content.modifiers]) == ["LT", "RT"]
+      return isOtherSide ? () : try await doubt(content)
     }
-    if isOpen, content.isSame(as: present) {
+    // The service may be free, or its sender may price it later.
+    if content.number?.isZero == true {
+      try await addPosted(content)
+      return isOpen || Money(order.charge ?? "")?.cents ?? 0 > 0 ? try await doubt(content) : ()
+    }
+    let wasOvertaken = try await wasOvertakenByCredit(content)
+    if isOpen || (wasOvertaken && posting(of: present) == nil), content.isSame(as: present) {
       link(content, to: present)
     } else {
       try await clear(service)
@@ -70,9 +88,17 @@ extension OrderBill {
     if isExamination { try await noteExaminationCharged() }
   }
 
+  /// Whether its sender has credited the charge in a later message, which has arrived first.
+  private func wasOvertakenByCredit(_ content: ChargeCopy) async throws -> Bool {
+    let own = order.postings.filter { $0.sender == content.sender }.map(\.transactionId)
+    return try await entries().contains {
+      own.contains($0.id) && content.hasService(of: $0) && $0.chargeAmount == content.number.map(-)
+        && $0.createdAt ?? "" > time.iso
+    }
+  }
+
   private func doubt(_ content: ChargeCopy) async throws {
-    let detail = "\(content.procedureCode ?? "") \(content.amount ?? "")"
-    try await doubts.raise(.billedOtherwise, detail: detail, cause: content.posting)
+    try await doubts.raise(.billedOtherwise, detail: content.summary, cause: content.posting)
   }
 
   /// A sender's credit may leave one charge for the examination, or none. That settles what was billed otherwise.
@@ -96,6 +122,14 @@ extension OrderBill {
     let sameCode = own.first { $0.procedureCode == content.procedureCode }
     guard let credit = sameCode ?? (namesOpenCharge ? nil : own.first) else { return false }
     link(content, to: credit)
+    // If the order comes back, Gantry bills only the examination anew, and as its own.
+    let isExamination = order.examinationCharge == Self.id("again", for: credit.credits ?? "")
+    order.creditedCharges = order.creditedCharges.compactMap { charge in
+      guard charge.transactionId == credit.credits, charge.posting != nil else { return charge }
+      var own = charge
+      own.posting = nil
+      return isExamination ? own : nil
+    }
     return true
   }
 
@@ -121,7 +155,8 @@ extension OrderBill {
   }
 
   private func link(_ content: ChargeCopy, to entry: Charge) {
-    order.postings.append(PostingLink([\.posting: content.posting, \.transactionId: entry.id]))
+    order.postings.append(
+      PostingLink([\.posting: content.posting, \.transactionId: entry.id, \.sender: content.sender]))
   }
 }
 

@@ -105,6 +105,11 @@ package struct PriceFile: Sendable {
       return text.isEmpty ? nil : text
     }
     guard let amount = try cell(.price) else { throw CommandError("the price is missing; add it, or remove the line") }
+    let hasModifier = row.elements.contains {
+      String(decoding: $0.name, as: UTF8.self).lowercased().hasPrefix("modifier")
+        && String?(stored: $0.value) ?? "" != ""
+    }
+    if hasModifier { throw CommandError("a price is for the whole examination; remove the lines with a modifier") }
     let agent = try cell(.agent)
     // A comma in a price has moved its last digits into this column.
     if agent?.contains(where: \.isLetter) == false {

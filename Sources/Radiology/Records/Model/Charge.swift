@@ -54,10 +54,15 @@ struct ChargeCopySchema: EntrySchema {
   let modifiers = Charge.schema.modifiers
   let serviceDate = Charge.schema.serviceDate
   let posting = Charge.schema.posting
+  /// Of the posting.
+  let sender = TextAttribute("sender")
 }
 
 extension ChargeCopy {
   var number: Number? { try? Number(parsing: Array((self.amount ?? "").utf8)) }
+
+  /// For a doubt.
+  var summary: String { [self.procedureCode, self.modifiers, self.amount].compactMap(\.self).joined(separator: " ") }
 
   func hasService(of entry: Charge) -> Bool {
     entry.procedureCode == self.procedureCode && entry.modifiers == self.modifiers
@@ -71,6 +76,7 @@ typealias PostingLink = ListEntry<PostingLinkSchema>
 struct PostingLinkSchema: EntrySchema {
   let posting = Charge.schema.posting
   let transactionId = Charge.schema.transactionId
+  let sender = TextAttribute("sender")
 }
 
 /// The procedure and price for which an examination was last billed.

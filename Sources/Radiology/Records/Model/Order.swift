@@ -18,6 +18,8 @@ package struct OrderSchema: ChartSchema, StatusSchema, PeriodSchema, Examination
   package let appointmentNumber = TextAttribute("appointmentNumber")
   /// The procedure of the message that placed it.
   package let placedCode = TextAttribute("placedCode")
+  /// What each sender has last said about procedure and side.
+  let namedProcedures = Attribute<[ProcedureMark]>("namedProcedures")
   /// When a message changed the procedure of an order with a report or a bill.
   package let procedureCorrectedAt = TextAttribute("procedureCorrectedAt")
   package let priority = TextAttribute("priority")
@@ -95,6 +97,13 @@ package struct StepLinkSchema: EntrySchema {
   package let stepId = TextAttribute("stepId")
 
   package init() {}
+}
+
+typealias ProcedureMark = ListEntry<ProcedureMarkSchema>
+
+struct ProcedureMarkSchema: EntrySchema {
+  let sender = TextAttribute("sender")
+  let digest = TextAttribute("digest")
 }
 
 typealias SeriesMark = ListEntry<SeriesMarkSchema>

@@ -4,6 +4,7 @@ extension OrderDetails {
   func write(to order: Order, by stamp: Stamp, isAppointment: Bool) {
     // A filler or a scheduler may have another code for the same procedure.
     let isFirstBooking = isAppointment && order.asRead?.appointmentNumber == nil
+    noteProcedure(in: order, by: stamp)
     writeProcedure(to: order, by: stamp, mayRename: isFirstBooking || stamp.weight == .opening)
     writeDevice(to: order, by: stamp)
     writePrecautions(to: order, by: stamp)
@@ -37,10 +38,20 @@ extension OrderDetails {
   /// Whether the order lacks a clinical value of the message, after ``write(to:by:isAppointment:)``.
   func wasLeftOut(of order: Order) -> Bool {
     let values: KeyValuePairs<Order.TextField, String?> = [
-      \.procedureCode: code, \.procedureDescription: name, \.laterality: side, \.medicalAlerts: alerts,
-      \.patientState: danger, \.clinicalIndication: reason, \.priority: priority, \.modality: modality,
+      \.procedureCode: code, \.procedureDescription: name, \.laterality: side, \.clinicalIndication: reason,
+      \.priority: priority, \.modality: modality,
     ]
-    return values.contains { field, value in !(value ?? "").isEmpty && value != order[field] }
+    let lacksAlert = zip(AlertList.fields, [alerts, danger]).contains { field, sent in
+      !AlertList(order[field]).missing(of: AlertList(sent)).isEmpty
+    }
+    return lacksAlert || values.contains { field, value in !(value ?? "").isEmpty && value != order[field] }
+  }
+
+  private func noteProcedure(in order: Order, by stamp: Stamp) {
+    guard let procedureDigest, stamp.weight != .copy, order.timeMs(of: \.procedureCode, by: stamp.sender) <= stamp.ms
+    else { return }
+    let mark = ProcedureMark([\.sender: stamp.sender, \.digest: procedureDigest])
+    order.namedProcedures = order.namedProcedures.filter { $0.sender != stamp.sender } + [mark]
   }
 
   /// Description, side and price belong to their procedure. They never stay beside another one.
@@ -93,9 +104,10 @@ extension OrderDetails {
   private func writePrecautions(to order: Order, by stamp: Stamp) {
     // Many senders have the indication in OBR-13. That never replaces one from OBR-31.
     let hasOwnReason = order.clinicalIndication != nil && order.clinicalIndication != order.medicalAlerts
-    order.set(\.clinicalIndication, reason ?? (hasOwnReason ? nil : alerts), by: stamp)
-    order.set(\.medicalAlerts, alerts, by: stamp)
-    order.set(\.patientState, danger, by: stamp)
+    AlertList.write(alerts, to: \.medicalAlerts, of: order, by: stamp)
+    AlertList.write(danger, to: \.patientState, of: order, by: stamp)
+    let standIn = hasOwnReason || alerts == nil ? nil : order.medicalAlerts ?? ""
+    order.set(\.clinicalIndication, reason ?? standIn, by: stamp)
     visit?.write(to: order, by: stamp)
   }
 

@@ -8,6 +8,7 @@ struct OrderDetails {
   /// HL7's service sections whose modality DICOM abbreviates differently.
   private static let modalities = ["NMR": "MR", "NMS": "NM", "RUS": "US", "VUS": "US", "RX": "DX"]
   private static let stationLengthMax = 16
+  private static let digestLength = 8
 
   let namesProcedure: Bool
   let code: String?
@@ -42,10 +43,11 @@ struct OrderDetails {
     studyUID = try text(fields.studyUID, as: \.dicomStudyUid)
     stations = Self.stations(fields.stations, in: change)
     alerts = try change.bounded(
-      fields.alerts.listed(separator: "; ") { $0 }, as: \OrderSchema.medicalAlerts, from: fields.alerts)
+      fields.alerts.listed(separator: AlertList.separator) { $0 }, as: \OrderSchema.medicalAlerts, from: fields.alerts)
     reason = try text(fields.reason, as: \.clinicalIndication)
     danger = try change.bounded(
-      fields.danger.listed(separator: "; ") { $0[2].or($0[1]) }, as: \OrderSchema.patientState, from: fields.danger)
+      fields.danger.listed(separator: AlertList.separator) { $0[2].or($0[1]) }, as: \OrderSchema.patientState,
+      from: fields.danger)
     physician = try change.physician(fields.physician)
     priority = change.word(fields.priority, Self.priorities)
     hasUnknownPriority = priority == nil && fields.priority.text != nil
@@ -55,6 +57,11 @@ struct OrderDetails {
   }
 
   var procedure: ProcedureName { ProcedureName(code: code, name: name) }
+
+  /// Nil if it names no procedure.
+  var procedureDigest: String? {
+    namesProcedure ? String(RecordKey.digest([code ?? "", name ?? "", side ?? ""]).prefix(Self.digestLength)) : nil
+  }
 
   private static func price(_ value: HL7Value) throws -> String? {
     if let text = value.text, Money(text) == nil {

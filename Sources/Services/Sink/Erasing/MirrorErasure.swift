@@ -120,6 +120,10 @@ package struct MirrorErasure: Sendable {
   }
 
   private func prepare(_ connection: Connection) throws {
+    // Two first erasures would both create the table.
+    if try !exists("gantry_erased_rows", connection) {
+      try connection.query("SELECT pg_advisory_xact_lock(hashtext('gantry_erased_rows'))")
+    }
     try connection.script(
       """
       SET LOCAL statement_timeout = 0;

@@ -1,6 +1,6 @@
 /// The department's doubts, and what the ledger's items say beyond its columns. They need no new column and no reload.
 enum DoubtAndEntryViews {
-  static let all = [doubts, ledgerRows, entries].joined(separator: "\n")
+  static let all = [doubts, ledgerRows, entries, unsettledCredits].joined(separator: "\n")
 
   private static let doubts = """
     CREATE VIEW radiology_doubt AS
@@ -40,5 +40,15 @@ enum DoubtAndEntryViews {
         i.attributes->>'modifiers' AS modifiers, i.attributes->>'credits' AS credits
       FROM gantry_ledger_rows() b LEFT JOIN gantry_mirror i ON i.mapped_key IS NOT NULL
         AND \(RowDigest.sql("i.mapped_table", "i.mapped_key")) = \(RowDigest.sql("'billing_ledger'", "b.transaction_id"));
+    """
+
+  /// Only SQL knows what SQL has paid or submitted. So no doubt can open when Gantry credits such an entry.
+  private static let unsettledCredits = """
+    CREATE VIEW billing_unsettled_credit AS
+      SELECT c.transaction_id, c.order_id, c.patient_id, c.procedure_code, c.charge_amount, c.created_at
+      FROM gantry_ledger_rows() c
+      WHERE c.charge_amount < 0 AND c.payment_status = 'PENDING' AND EXISTS (
+        SELECT FROM gantry_ledger_rows() e WHERE e.order_id = c.order_id AND e.procedure_code = c.procedure_code
+          AND e.charge_amount > 0 AND e.payment_status IN ('PAID', 'SUBMITTED'));
     """
 }
