@@ -6,7 +6,7 @@ internal import EmbeddedFiles
 /// The shipped concepts and those of a site, ready to be found in reports.
 package struct CodeTable: Sendable {
   /// Raise it with each change of the Swift rules that changes results, so that reports are coded again.
-  private static let rulesVersion = 6
+  private static let rulesVersion = 7
 
   package static let shippedText = embedded("codes.csv")
   /// The licences demand these notices beside each copy of the shipped table.

@@ -1,5 +1,7 @@
 /// The cues that act on a term through the build of its sentence, whatever stands between them.
 struct CueFrames {
+  private static let attributesMax = 4
+
   private let sentence: ReportSentence
   /// For each word.
   private(set) var acting: [Cues]
@@ -56,7 +58,7 @@ struct CueFrames {
     for (term, _) in sentence.terms {
       if ["non", "pseudo"].contains(sentence.stem(term.lowerBound - 1)) { add([.denies], to: term) }
       guard sentence.isFinding[term.lowerBound] else { continue }
-      if sentence.stem(term.lowerBound - 1) == "normal" { add([.supposes], to: term) }
+      if isCalledNormal(term) { add([.supposes], to: term) }
       if sentence.stem(term.lowerBound - 1) == "post" { add([.historyBefore], to: term) }
       if sentence[term.upperBound].has(.attaches) {
         add(sentence[term.upperBound].only(.backward + [.purpose]), to: term)
@@ -65,16 +67,36 @@ struct CueFrames {
       let next = term.upperBound + (sentence[term.upperBound].has(any: [.verb, .comma]) ? 1 : 0)
       let predicate = sentence.endsSegment(min(next + 1, sentence.words.count)) ? [next] : []
       if (attributes + predicate).contains(where: { sentence.stem($0) == "borderlin" }) { add([.doubts], to: term) }
-      if isOldInfarct(term) || predicate.contains(where: isYear) { add([.historyBefore], to: term) }
+      let isOver = isOldInfarct(term) || isHealedFracture(term) || predicate.contains(where: isYear)
+      if isOver { add([.historyBefore], to: term) }
       if isRiskOfFracture(term) { add([.supposes], to: term) }
+    }
+  }
+
+  /// "Normal dorsal kyphosis" and "a physiological amount of fluid", but not "normal liver, small cyst".
+  private func isCalledNormal(_ term: Range<Int>) -> Bool {
+    let attributes = sentence.preceding(term.lowerBound, until: .joints + [.verb, .affirms]).prefix(Self.attributesMax)
+    return attributes.prefix { !sentence.isTerm[$0] && sentence.words[$0 + 1].lead.lineEnds == 0 }.contains {
+      ["normal", "physiologic", "physiological"].contains(sentence.stem($0))
     }
   }
 
   /// A chronic infarct is a scar, in any organ.
   private func isOldInfarct(_ term: Range<Int>) -> Bool {
-    guard sentence.words[term.upperBound - 1].stem.hasPrefix("infarct") else { return false }
+    let noun = sentence.words[term.upperBound - 1].stem
+    let isIschemicSpot =
+      sentence.stem(term.upperBound - 2) == "ischemic" && ["lesion", "focus", "foci", "area"].contains(noun)
+    guard noun.hasPrefix("infarct") || isIschemicSpot else { return false }
     let course = sentence.description(of: term).map { sentence.words[$0].stem }
     return course.contains("chronic") && !course.contains { $0.hasSuffix("acut") }
+  }
+
+  /// "Consolidated" is a finding in the lung, but a consolidated fracture has healed.
+  private func isHealedFracture(_ term: Range<Int>) -> Bool {
+    guard sentence.stem(term.upperBound - 1) == "fractur" else { return false }
+    let around =
+      sentence.preceding(term.lowerBound, until: .joints) + sentence.following(term.upperBound, until: [.stop])
+    return around.contains { sentence.stem($0) == "consolidated" }
   }
 
   /// "Hip fracture: 1.2%".

@@ -84,9 +84,10 @@ struct Digressions {
     return isSeen || !(governing + after.prefix(1)).contains { sentence.isStrange[$0] }
   }
 
-  /// The colon of "Final impression:" or "Liver and biliary tree:".
+  /// The colon of "Final impression:", "Liver and biliary tree:" or "Ultrasound of the back of the left eye:".
   private func endsHeading(_ index: Int) -> Bool {
-    index == sentence.labelEnd
+    if sentence.stem(index) == ":", sentence[0].has(.modality) { return true }
+    return index == sentence.labelEnd
       && (0..<index).contains {
         sentence.placeAt[$0] != nil || sentence[$0].has(any: [.findingsHeading, .impressionHeading, .modality])
       }

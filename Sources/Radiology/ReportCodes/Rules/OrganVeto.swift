@@ -4,7 +4,7 @@ struct OrganVeto {
   private static let neighbours: [Set<String>] = [
     ["Head", "Neck"], ["Neck", "Chest"], ["Abdomen", "Pelvis"], ["Pelvis", "Lower limb"], ["Spine", "Head"],
     ["Spine", "Neck"], ["Spine", "Chest"], ["Spine", "Pelvis"], ["Aorta", "Chest"], ["Aorta", "Abdomen"],
-    ["Aorta", "Pelvis"],
+    ["Aorta", "Pelvis"], ["Eye", "Head"],
   ]
   private static let locatingWords: Set = ["in", "of", "within", "into"]
 

@@ -37,7 +37,7 @@ struct ReportReading {
       if sections[index].begins {
         setting = blank
       } else if index > 0, lines[index - 1].heading == nil {
-        setting.leave(lines[index - 1].sentence, for: sentence)
+        setting.leave(lines[index - 1].sentence, for: sentence, vocabulary)
       }
       guard heading == nil else { continue }
       setting.section = sections[index].heading
@@ -86,7 +86,7 @@ struct ReportReading {
 }
 
 extension SentenceSetting {
-  fileprivate mutating func leave(_ last: ReportSentence, for next: ReportSentence) {
+  fileprivate mutating func leave(_ last: ReportSentence, for next: ReportSentence, _ vocabulary: ReportVocabulary) {
     let lineEnds = next.lead.lineEnds
     let introduces = last.words.last?.stem == ":"
     if lineEnds > 1, !introduces {
@@ -103,6 +103,8 @@ extension SentenceSetting {
     }
     let isClosed = lineEnds > 1 || next.isListed || last.allCues.has(any: [.normal, .denies])
     topic = isClosed ? nil : last.places.last?.concept
+    let organs = last.places.map(\.concept).filter { !vocabulary.isTissue($0) }.compactMap(vocabulary.organ)
+    hasSeveralTopics = Set(organs).count > 1
   }
 
   fileprivate mutating func takeLabel(of sentence: ReportSentence) {

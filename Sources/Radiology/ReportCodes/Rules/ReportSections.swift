@@ -205,7 +205,9 @@ struct ReportSections {
     for index in lines.indices.lazy.filter({ [lines] in lines[$0].heading == nil }).prefix(Self.titleSentences) {
       let sentence = lines[index].sentence
       let opening = sentence.words.indices.prefix { !sentence.isFinding[$0] }
-      guard sections[index].heading.without([.findingsHeading]).isEmpty, sentence.labelEnd == nil,
+      // "Ultrasound of the back of the right eye: retinal detachment" is a whole report.
+      let isAnswered = sequels[index] == .nothing && opening.contains { sentence.stem($0) == ":" }
+      guard sections[index].heading.without([.findingsHeading]).isEmpty, sentence.labelEnd == nil, !isAnswered,
         sentence.cues(at: opening).has(.modality), !sentence.allCues.has(any: [.verb, .observes, .denies])
       else { continue }
       sections[index].heading = [.techniqueHeading]

@@ -11,6 +11,35 @@ extension ReportSentence {
     return places(at: preceding(term.lowerBound, until: .joints + [.normal]).filter { $0 > labelEnd ?? -1 })
   }
 
+  /// The anatomy that locates the term from outside its own phrase.
+  func places(locating term: Range<Int>) -> [Place] {
+    let opening = openingPlaces(before: term)
+    return opening.isEmpty ? placesAcrossAside(after: term) : opening
+  }
+
+  /// "In the liver, there is a cyst".
+  private func openingPlaces(before term: Range<Int>) -> [Place] {
+    let before = preceding(term.lowerBound, until: [])
+    guard before.last == 0, beginsLocation(0), !before.contains(where: { isFinding[$0] }) else { return [] }
+    return places(at: following(0, until: .joints + [.verb]))
+  }
+
+  /// "A polyp (8 mm) in the sinus", and "a nodule with solid and cystic parts is seen in the thyroid".
+  private func placesAcrossAside(after term: Range<Int>) -> [Place] {
+    let ends = Cues.forward + [.stop, .or, .landmark, .projection, .compares, .normal]
+    let rest = following(term.upperBound, until: ends).prefix { !isFinding[$0] }
+    guard let first = rest.first(where: { placeAt[$0] != nil }) else { return [] }
+    let lead = preceding(first, until: .joints).prefix { $0 >= term.upperBound }
+    let isLocated = lead.contains { beginsLocation($0) || stem($0) == "of" && stem($0 - 1) == ")" }
+    // Without a verb, the words after "and" are another item with a site of its own.
+    let hasOtherItem = cues(at: (term.upperBound..<first).reversed().prefix { !self[$0].has(.verb) }).has(.and)
+    let location = following(first, until: .joints + ends)
+    guard isLocated, !hasOtherItem, !location.contains(where: { isFinding[$0] }) else { return [] }
+    return places(at: location)
+  }
+
+  private func beginsLocation(_ index: Int) -> Bool { ["in", "within", "at"].contains(stem(index)) }
+
   /// The anatomy of which an adjective speaks: "enlarged heart", "the heart is stable and mildly enlarged".
   func places(describedBy term: Range<Int>) -> [Place] {
     // In "large hiatal hernia", the adjective belongs to another noun.
@@ -100,6 +129,10 @@ extension ReportSentence {
     }
     let start = list.last { isTerm[$0] }.map { $0 + 1 } ?? term.upperBound
     var rest = following(start, until: .joints + [.landmark, .denies])
+    // "Fractures of the 5th, 6th and 7th ribs".
+    while joinsNumbers(rest.upperBound), rest.count < Self.reachWords {
+      rest = rest.lowerBound..<following(rest.upperBound + 1, until: .joints + [.landmark, .denies]).upperBound
+    }
     // "Tear of the horn and body of the meniscus".
     if self[rest.upperBound].has(.and), !self[rest.upperBound].has(.stop), cues(at: rest).has(.preposition),
       places(at: rest).isEmpty
@@ -112,5 +145,10 @@ extension ReportSentence {
     guard let other = rest.first(where: { isTerm[$0] }) else { return Array(rest) }
     let end = (start..<other).last { self[$0].has(any: .forward + [.verb, .preposition]) } ?? start
     return Array(start..<end)
+  }
+
+  private func joinsNumbers(_ joint: Int) -> Bool {
+    guard [",", "and"].contains(stem(joint)), joint + 1 < words.count else { return false }
+    return [words[joint - 1], words[joint + 1]].allSatisfy { $0.isNumber || $0.stem.allSatisfy("ivx".contains) }
   }
 }

@@ -1,5 +1,9 @@
 /// These steps settle the roles that depend on the words around a cue.
 extension ReportSentence {
+  /// A finding further from a slash is no rival of the one before it.
+  private static let rivalWordsMax = 3
+  private static let abbreviationLettersMax = 3
+
   /// "?fracture", and "atelectasis or pneumonia".
   mutating func markDoubts() {
     for index in words.indices {
@@ -8,16 +12,18 @@ extension ReportSentence {
       if stem(index) == "☐", index + 1 == words.count || words[index + 1].lead.lineEnds > 0 {
         words[index].cues = [.supposes, .supposesBefore]
       }
-      if index > 0, stem(index) == "may", words[index].isCapitalised, !words[index].isInCapitals,
-        words[index - 1].isNumber
-      {
-        words[index].cues = []
-      }
+      if isMonthOfMay(index) { words[index].cues = [] }
       if self[index].has(.generalizes), namesOnlyDiseases(after: index) { words[index].cues.add([.doubts]) }
       if weighsFindings(at: index) { words[index].cues.add([.alternative]) }
       guard self[index].has(.or), index == 0 || offersChoice(at: index) else { continue }
       words[index].cues.add([.alternative])
     }
+  }
+
+  /// "14 May" and "May 14".
+  private func isMonthOfMay(_ index: Int) -> Bool {
+    guard index > 0, stem(index) == "may", words[index].isCapitalised, !words[index].isInCapitals else { return false }
+    return words[index - 1].isNumber || words.dropFirst(index + 1).first?.isNumber == true
   }
 
   /// "More atelectasis than pneumonia", and "abscess (favored) over hematoma".
@@ -38,13 +44,26 @@ extension ReportSentence {
 
   /// The other choice may be a word that no table has. "Two or three" and "left or right" doubt no finding.
   private func offersChoice(at joint: Int) -> Bool {
-    if stem(joint) == "/" {
-      return isTerm[joint - 1] && following(joint + 1, until: .joints).contains { isTerm[$0] }
-    }
+    if stem(joint) == "/" { return slashOffersChoice(at: joint) }
     let next = joint + words[joint].cueLength
     if isFinding[joint - 1] || next == words.count { return true }
     let joinsAttributes = self[joint - 1].has(any: .sides + [.affirms, .course, .position, .preposition, .modality])
     return !joinsAttributes && !words[joint - 1].isNumber && !(placeAt[joint - 1] != nil && placeAt[next] != nil)
+  }
+
+  /// "Fluid in the pleural cavity / atelectasis", but not "L4/5", "T2/FLAIR" or "frontal/parietal".
+  private func slashOffersChoice(at slash: Int) -> Bool {
+    let after = following(slash + 1, until: .joints)
+    if isTerm[slash - 1] { return after.contains { isTerm[$0] } }
+    guard let next = after.first, isWholeWord(slash - 1), isWholeWord(next) else { return false }
+    let joinsAnatomy = placeAt[slash - 1] != nil && placeAt[next] != nil
+    if joinsAnatomy || self[slash - 1].has(any: .sides + [.affirms, .course, .position]) { return false }
+    let followsFinding = preceding(slash, until: .joints).contains { isFinding[$0] }
+    return isFinding[next] || followsFinding && after.prefix(Self.rivalWordsMax).contains { isFinding[$0] }
+  }
+
+  private func isWholeWord(_ index: Int) -> Bool {
+    words[index].stem.count > Self.abbreviationLettersMax && words[index].stem.allSatisfy(\.isLetter)
   }
 
   /// A masked word may have been "no" or "likely", unless it stands where only a noun or a date can.

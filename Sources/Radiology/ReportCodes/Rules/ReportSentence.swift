@@ -6,7 +6,7 @@ struct ReportSentence {
   }
 
   /// How far a rule looks from a word. It keeps the time linear in a text without points.
-  private static let reachWords = 25
+  static let reachWords = 25
 
   var words: [ReportWord]
   let terms: [(range: Range<Int>, values: [PhraseSense])]
@@ -34,7 +34,7 @@ struct ReportSentence {
     isFinding = isTerm
     isStrange = words.map { !vocabulary.isDescriptive($0) }
     for (start, word) in words.enumerated() where !word.cues.isEmpty {
-      for index in start..<start + word.cueLength { isStrange[index] = false }
+      for index in start..<start + word.cueLength { isStrange[index] = word.cues.has(.vague) }
     }
     for (range, senses) in vocabulary.anatomy.matches(in: words) {
       guard let sense = vocabulary.best(of: senses, at: nil, isPlural: false), !sense.phrase.isException else {

@@ -42,6 +42,9 @@ struct ReportVocabulary {
 
   func isTissue(_ concept: Int) -> Bool { cues[concepts[region(of: concept)].stems].contains { $0.has(.tissue) } }
 
+  /// The widest anatomy around the concept that is no whole region. Nil for a region.
+  func organ(of concept: Int) -> Int? { concepts.lineage(of: concept).dropLast().last }
+
   func region(of concept: Int) -> Int { concepts.lineage(of: concept).last ?? concept }
 }
 

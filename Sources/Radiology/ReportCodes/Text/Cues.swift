@@ -29,6 +29,8 @@ enum CueRole: UInt128, CaseIterable {
   case condition
   /// A word of descriptions that no table has: "patchy", "margin". Unlike an unknown word, it leaves a finding standing.
   case stands
+  /// Counts as an unknown word, though a longer phrase has it: "recent" in "recent pneumonia".
+  case vague
   /// Begins a label in a legend: "grade".
   case scale
   /// The number after it measures nothing: "under".
