@@ -69,7 +69,7 @@ struct CueFrames {
       if (attributes + predicate).contains(where: { sentence.stem($0) == "borderlin" }) { add([.doubts], to: term) }
       let isOver = isOldInfarct(term) || isHealedFracture(term) || predicate.contains(where: isYear)
       if isOver { add([.historyBefore], to: term) }
-      if isRiskOfFracture(term) { add([.supposes], to: term) }
+      if isRiskOfFracture(term) || isWeight(term) { add([.supposes], to: term) }
     }
   }
 
@@ -97,6 +97,12 @@ struct CueFrames {
     let around =
       sentence.preceding(term.lowerBound, until: .joints) + sentence.following(term.upperBound, until: [.stop])
     return around.contains { sentence.stem($0) == "consolidated" }
+  }
+
+  /// "Mass: 180 g" is the weight of the heart's muscle.
+  private func isWeight(_ term: Range<Int>) -> Bool {
+    sentence.stem(term.upperBound - 1) == "mass"
+      && sentence.following(term.upperBound, until: []).prefix(Self.attributesMax).contains { sentence.stem($0) == "g" }
   }
 
   /// "Hip fracture: 1.2%".

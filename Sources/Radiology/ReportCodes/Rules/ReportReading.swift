@@ -9,6 +9,9 @@ struct ReportStatement {
 struct ReportReading {
   private static let openingSentences = 20
   private static let procedureScalarsMax = 500
+  private static let cardiacOrgans: Set = ["Heart", "Heart valve", "Pericardium", "Coronary artery"]
+  /// A short report of a chest X-ray may name the heart more often than the lungs.
+  private static let cardiacNamesMin = 5
 
   private let text: [Unicode.Scalar]
   private let procedure: String?
@@ -81,7 +84,16 @@ struct ReportReading {
     }
     let votes = Dictionary(sites.map { (vocabulary.region(of: $0), 1) }, uniquingKeysWith: +)
     let leaders = votes.filter { $0.value == votes.values.max() }
-    return leaders.count == 1 ? leaders.first?.key : nil
+    guard leaders.count == 1, let (region, count) = leaders.first else { return nil }
+    return heart(among: sites, ofAll: count) ?? region
+  }
+
+  /// An echocardiogram is of the chest too, but its masses and effusions are not those of the lung.
+  private func heart(among sites: [Int], ofAll count: Int) -> Int? {
+    let organs = sites.compactMap(vocabulary.organ)
+    let cardiac = organs.filter { Self.cardiacOrgans.contains(vocabulary.concepts[$0].name) }
+    guard cardiac.count >= Self.cardiacNamesMin, 2 * cardiac.count > count else { return nil }
+    return cardiac.first { vocabulary.concepts[$0].name == "Heart" }
   }
 }
 

@@ -1,5 +1,9 @@
 /// Finds the anatomy and the side that belong to a term.
 extension ReportSentence {
+  private static let partsOfAnyOrgan: Set = ["its", "their", "wall", "mucosa", "lumen", "leaflet", "fiber", "lobe"]
+  /// The number in "of up to 5 mm" is the third word.
+  private static let sizeWordsMax = 3
+
   /// The anatomy that the grammar ties to the term, the likeliest first.
   func places(tiedTo term: Range<Int>) -> [Place] {
     let attributes = preceding(term.lowerBound, until: .joints + [.verb, .preposition, .denies, .doubts])
@@ -47,6 +51,7 @@ extension ReportSentence {
     let before = preceding(term.lowerBound, until: .joints + [.normal])
     let after = places(at: following(term.upperBound, until: .joints + [.verb, .landmark, .projection]))
     if let noun = after.first, noun.range.lowerBound == term.upperBound { return [noun] }
+    if after.isEmpty, hasOtherObject(term) { return [] }
     let subject = places(at: before)
     // Both words of "patellar cartilage" are anatomy.
     let object = after.prefix(after.count > 1 && after[0].range.upperBound == after[1].range.lowerBound ? 2 : 1)
@@ -58,6 +63,15 @@ extension ReportSentence {
     // "Aortic stenosis, calcified" does not speak of the aorta.
     let earlier = places(at: preceding(term.lowerBound, until: [.with]).prefix { !isTerm[$0] })
     return Array((shared + earlier).prefix(1))
+  }
+
+  /// "Thickening of the septa" does not speak of the organ before it, but "thickening of the wall" does.
+  private func hasOtherObject(_ term: Range<Int>) -> Bool {
+    let followsAnatomy = term.lowerBound > 0 && placeAt[term.lowerBound - 1] != nil
+    guard stem(term.upperBound) == "of", !followsAnatomy else { return false }
+    let object = following(term.upperBound + 1, until: .joints)
+    let isSize = object.prefix(Self.sizeWordsMax).contains { words[$0].isNumber }
+    return !isSize && !object.contains { Self.partsOfAnyOrgan.contains(words[$0].stem) }
   }
 
   func endsSegment(_ index: Int) -> Bool {
