@@ -9,6 +9,9 @@ struct ReportStatement {
 struct ReportReading {
   private static let openingSentences = 20
   private static let procedureScalarsMax = 500
+  private static let cardiacOrgans: Set = ["Heart", "Heart valve", "Pericardium", "Coronary artery"]
+  /// A short report of a chest X-ray may name the heart more often than the lungs.
+  private static let cardiacNamesMin = 5
 
   private let text: [Unicode.Scalar]
   private let procedure: String?
@@ -37,7 +40,7 @@ struct ReportReading {
       if sections[index].begins {
         setting = blank
       } else if index > 0, lines[index - 1].heading == nil {
-        setting.leave(lines[index - 1].sentence, for: sentence)
+        setting.leave(lines[index - 1].sentence, for: sentence, vocabulary)
       }
       guard heading == nil else { continue }
       setting.section = sections[index].heading
@@ -81,12 +84,21 @@ struct ReportReading {
     }
     let votes = Dictionary(sites.map { (vocabulary.region(of: $0), 1) }, uniquingKeysWith: +)
     let leaders = votes.filter { $0.value == votes.values.max() }
-    return leaders.count == 1 ? leaders.first?.key : nil
+    guard leaders.count == 1, let (region, count) = leaders.first else { return nil }
+    return heart(among: sites, ofAll: count) ?? region
+  }
+
+  /// An echocardiogram is of the chest too, but its masses and effusions are not those of the lung.
+  private func heart(among sites: [Int], ofAll count: Int) -> Int? {
+    let organs = sites.compactMap(vocabulary.organ)
+    let cardiac = organs.filter { Self.cardiacOrgans.contains(vocabulary.concepts[$0].name) }
+    guard cardiac.count >= Self.cardiacNamesMin, 2 * cardiac.count > count else { return nil }
+    return cardiac.first { vocabulary.concepts[$0].name == "Heart" }
   }
 }
 
 extension SentenceSetting {
-  fileprivate mutating func leave(_ last: ReportSentence, for next: ReportSentence) {
+  fileprivate mutating func leave(_ last: ReportSentence, for next: ReportSentence, _ vocabulary: ReportVocabulary) {
     let lineEnds = next.lead.lineEnds
     let introduces = last.words.last?.stem == ":"
     if lineEnds > 1, !introduces {
@@ -103,6 +115,8 @@ extension SentenceSetting {
     }
     let isClosed = lineEnds > 1 || next.isListed || last.allCues.has(any: [.normal, .denies])
     topic = isClosed ? nil : last.places.last?.concept
+    let organs = last.places.map(\.concept).filter { !vocabulary.isTissue($0) }.compactMap(vocabulary.organ)
+    hasSeveralTopics = Set(organs).count > 1
   }
 
   fileprivate mutating func takeLabel(of sentence: ReportSentence) {
