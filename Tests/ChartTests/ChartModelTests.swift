@@ -209,7 +209,7 @@ private struct ChartModel {
 
   func check() throws {
     #expect(department.all(Order.self).count { $0.closedCopyOf == nil } == examinations.count, run)
-    #expect(department.doubts.allSatisfy { $0 == .withoutImages }, run)
+    #expect(Set(department.doubts).isSubset(of: [.withoutImages, .alreadyScanned]), run)
     for examination in examinations { try check(examination) }
     let charges = department.all(Charge.self)
     #expect(Set(charges.map(\.id)).count == charges.count, run)

@@ -43,6 +43,11 @@ import Testing
     #expect(department.order("2")?.doubtKinds == [.otherPerson])
   }
 
+  @Test func theAllergyOfAnotherPersonMarksThePatient() async throws {
+    try await department.send("ORM^O01", twin, "AL1|1|DA|^Latex", "ORC|NW||1", Department.request("1"))
+    #expect(department.patient("1")?.doubtKinds == [.allergiesAfterMove])
+  }
+
   @Test func aSettledDoubtHasAnAuditEntryAndStaysSettled() async throws {
     try await department.report("1", for: twin, "Tear.")
     try await department.settle(.otherPerson)

@@ -295,6 +295,16 @@ import Testing
     #expect(bill == ["CT1 400", "Q2 60"] && department.doubts == [])
   }
 
+  @Test func contrastUnderTheSendersOwnCodeIsDoubted() async throws {
+    try await price(("Q1", "0.50", "Omnipaque"))
+    try await tell("CM", price: "400")
+    try await scan("Omnipaque", ml: 80)
+    try await post("7", "CG", "55", "2550")
+    #expect(department.doubts == [.billedTwice, .contrastBilledTwice])
+    try await department.settle(.contrastBilledTwice, apply)
+    #expect(department.owed(by: ada) == ["2550 55", "CT1 400"] && department.doubts == [])
+  }
+
   @Test func contrastFollowsItsImages() async throws {
     try await price(("Q1", "0.50", "Omnipaque"))
     try await tell("CM", price: "400")

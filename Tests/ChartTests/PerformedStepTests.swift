@@ -83,7 +83,7 @@ struct PerformedStepTests {
     _ = try await review.undo("1.2.3.7")
     #expect(department.doubts == [.withoutImages] && department.order("7")?.orderStatus == .completed)
     _ = try await review.assign("1.2.3.7", toOrders: ["8"], ofPatient: owner, isForced: true)
-    #expect(department.order("7")?.orderStatus == .pending && department.doubts == [])
+    #expect(department.order("7")?.orderStatus == .pending && department.doubts == [.alreadyScanned])
     #expect(try await department.worklist().contains("A7 Alder"))
     #expect(department.bill(of: ada) == ["KNEEL -120.5", "KNEEL 120.5"])
     try await department.begin("1.2")
@@ -99,6 +99,8 @@ struct PerformedStepTests {
     let review = StudyReview(department.table)
     _ = try await review.undo("1.2.3.7")
     _ = try await review.assign("1.2.3.7", toOrders: ["8"], ofPatient: "2", isForced: true)
+    #expect(department.order("8")?.doubtKinds == [.alreadyScanned])
+    try await department.report("8", for: bo, "Tear.")
     #expect(department.doubts == [.withoutImages] && department.bill(of: ada) == ["KNEEL 120.5"])
     await #expect(throws: (any Error).self) {
       try await department.settle(.withoutImages, .apply(amount: nil, code: nil))

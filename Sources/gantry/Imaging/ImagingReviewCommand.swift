@@ -82,6 +82,6 @@ struct ImagingReviewCommand: AsyncParsableCommand {
     if StudyReview.namesSeries(undo) {
       return "The series are judged anew. If they are still doubtful, the list gets them."
     }
-    return "The study \(place). An order that it had begun stays in progress."
+    return "The study \(place). Its order keeps its state until you assign the study to another."
   }
 }

@@ -28,6 +28,12 @@ package enum AgentWording {
     words(text).contains { stems.contains(where: $0.hasPrefix) }
   }
 
+  /// As in "Gastrografin & Omnipaque". "Omnipaque (iohexol)" and "Gd-DOTA" are one agent.
+  static func listsAgents(_ text: String) -> Bool {
+    text.uppercased().split(separator: #/[&+/\\;,]|\b(?:AND|UND|ET|WITH|PLUS)\b/#).count { namesKnownAgent(String($0)) }
+      > 1
+  }
+
   init(_ text: String?) {
     let all = Self.words(
       (text ?? "").uppercased().replacing("H2O", with: "WATER").replacing(#/NON.?IONIC/#, with: "AGENT"))

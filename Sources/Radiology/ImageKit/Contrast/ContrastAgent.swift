@@ -2,7 +2,10 @@ internal import Items
 
 /// An agent as one instance states it, in the module Contrast/Bolus or Enhanced Contrast/Bolus (PS3.3, C.7.6.4).
 struct ContrastAgent: Hashable {
+  static let severalAgents = "there are several agents or routes"
   private static let volumeMlMax = Number(5_000)
+  /// More is a slip, or a drink that is mostly water.
+  private static let usualVolumeMlMax = Number(500)
   /// The volume as injected, and that of the undiluted agent.
   private static let volumeTags: [DICOMTag] = [0x0018_1041, 0x0018_1044]
 
@@ -40,6 +43,8 @@ struct ContrastAgent: Hashable {
     }
     let isKnown = code != nil || AgentWording.namesKnownAgent(name ?? "")
     if !isKnown || AgentWording(name) != .name || wordings.contains(.denial) { doubts.append("the agent is unclear") }
+    if [name, typed].contains(where: { AgentWording.listsAgents($0 ?? "") }) { doubts.append(Self.severalAgents) }
+    if volumes.contains(where: { $0 > Self.usualVolumeMlMax }) { doubts.append("the volume is unusual") }
     if volumes.count < stated.count { doubts.append("a volume is impossible") }
     if !volumes.isEmpty, Set(volumes + Self.volumes(in: typed ?? "")).count > 1 { doubts.append("the volumes differ") }
   }

@@ -47,7 +47,7 @@ struct ContrastCharge {
     var doubts = Set(agents.flatMap(\.doubts))
     let volumes = Set(agents.compactMap(\.volumeMl))
     if Self.areSeveral(agents) {
-      doubts.insert("there are several agents or routes")
+      doubts.insert(ContrastAgent.severalAgents)
     } else if injections.count > 1 {
       // A device may also stamp each series of one injection anew.
       doubts.insert("there are several injections")

@@ -15,6 +15,7 @@ package enum DoubtKind: String, SingleContent, CaseIterable, Sendable {
   case unknownPriority = "UNKNOWN_PRIORITY"
   case unknownModality = "UNKNOWN_MODALITY"
   case withoutImages = "WITHOUT_IMAGES"
+  case alreadyScanned = "ALREADY_SCANNED"
 
   case disputedReport = "DISPUTED_REPORT"
   case unreadableReport = "UNREADABLE_REPORT"
@@ -29,6 +30,7 @@ package enum DoubtKind: String, SingleContent, CaseIterable, Sendable {
   case billOfCancelledOrder = "BILL_OF_CANCELLED_ORDER"
   case billedOtherwise = "BILLED_OTHERWISE"
   case billedTwice = "BILLED_TWICE"
+  case contrastBilledTwice = "CONTRAST_BILLED_TWICE"
   case sentTwice = "SENT_TWICE"
   case creditWithoutCharge = "CREDIT_WITHOUT_CHARGE"
   case overpaid = "OVERPAID"
@@ -49,11 +51,12 @@ package enum DoubtKind: String, SingleContent, CaseIterable, Sendable {
     switch self {
     case .otherPerson, .disputedIdentity: .identity
     case .contrastAllergy, .disputedOrder, .severalSides, .lostSide, .disputedPregnancy, .incompleteList,
-      .allergiesAfterMove, .disputedDeath, .unreadableMeasure, .unknownPriority, .unknownModality, .withoutImages:
+      .allergiesAfterMove, .disputedDeath, .unreadableMeasure, .unknownPriority, .unknownModality, .withoutImages,
+      .alreadyScanned:
       .care
     case .disputedReport, .unreadableReport, .unsharedText, .otherProcedure, .reportOfCancelledOrder: .report
     case .noPrice, .unpricedContrast, .heldCharge, .unbilledCharge, .billOfCancelledOrder, .billedOtherwise,
-      .billedTwice, .sentTwice, .creditWithoutCharge, .overpaid, .refunded:
+      .billedTwice, .contrastBilledTwice, .sentTwice, .creditWithoutCharge, .overpaid, .refunded:
       .bill
     }
   }
@@ -74,12 +77,13 @@ package enum DoubtKind: String, SingleContent, CaseIterable, Sendable {
       "Ask about pregnancy. A message reported one, but the visit and its orders may not show it."
     case .incompleteList: "Allergies or diagnoses missing. A message had some that could not be stored."
     case .allergiesAfterMove:
-      "Check allergies. An examination moved between two patients, but allergies and a death did not."
+      "Check allergies. They, or a death, may be another patient's: an examination has moved, or came with another name."
     case .disputedDeath: "Check whether the patient is alive. Messages disagree."
     case .unreadableMeasure: "Check weight and height. A message had an impossible value or no unit."
     case .unknownPriority: "Check the priority. The order came with an unknown one."
     case .unknownModality: "Check the modality. It is unknown, so the order may be on no scanner's worklist."
     case .withoutImages: "Check the images. The order is completed, but its images are not with it any more."
+    case .alreadyScanned: "Perhaps done already. The order has images that a scanner completed under another order."
     case .disputedReport: "Compare the versions. Nothing proves which text of the report is the latest."
     case .unreadableReport: "Report without text. It is signed, but its text is missing or could not be read."
     case .unsharedText: "See the other reports. A text for another examination may cover this one too."
@@ -93,6 +97,7 @@ package enum DoubtKind: String, SingleContent, CaseIterable, Sendable {
     case .billedOtherwise:
       "Check the bill. A sender has charged the examination twice, or names another procedure or price."
     case .billedTwice: "Perhaps billed twice. A sender's charge under another code may be for the examination too."
+    case .contrastBilledTwice: "Contrast perhaps billed twice. A sender's charge under another code may be for it too."
     case .sentTwice: "Perhaps sent twice. No transaction id tells an entry from an equal one."
     case .creditWithoutCharge: "Credit without charge. The order has no such charge, or a smaller one."
     case .overpaid: "Overpaid. Payments and credits exceed the order's charges."
@@ -104,6 +109,7 @@ package enum DoubtKind: String, SingleContent, CaseIterable, Sendable {
   var correction: String? {
     switch self {
     case .otherPerson: "ADT A45 moves an order to the right patient, and A08 corrects a patient."
+    case .alreadyScanned: "A report or an order message with ORC-5 CM completes and bills the order."
     case .disputedIdentity: "ADT A08 corrects the patient."
     case .disputedOrder, .severalSides, .lostSide: "An order message with ORC-1 XO corrects the order."
     case .billedOtherwise, .sentTwice, .creditWithoutCharge, .overpaid:
@@ -121,6 +127,7 @@ package enum DoubtKind: String, SingleContent, CaseIterable, Sendable {
     case .heldCharge: "bills the charge"
     case .billOfCancelledOrder: "credits the order's charges"
     case .billedTwice: "credits the examination's own entry"
+    case .contrastBilledTwice: "credits the contrast's own entry"
     default: nil
     }
   }

@@ -56,7 +56,8 @@ package struct DoubtSettlement: Sendable {
     case .unpricedContrast: try await bill.priceContrast(at: amount, code: code)
     case .heldCharge: try await bill.release(doubt.heldCharge)
     case .billOfCancelledOrder: try await bill.creditAll()
-    case .billedTwice: try await bill.waiveExamination()
+    case .billedTwice: try await bill.waive(.examination)
+    case .contrastBilledTwice: try await bill.waive(.contrast)
     case .withoutImages:
       guard try await StepChange(order: bill.order, set: bill.set, time: .now).reopen() else {
         throw CommandError("a message has completed this order; have its sender cancel it, and dismiss the doubt")

@@ -34,7 +34,7 @@ struct OrderReview {
         change.warn("OBR-24: the modality is unknown; only a device that asks for this code gets the order")
       }
     } else if !isOpen {
-      for kind in [DoubtKind.unknownPriority, .unknownModality] { try await doubts.close(kind) }
+      for kind in [DoubtKind.unknownPriority, .unknownModality, .alreadyScanned] { try await doubts.close(kind) }
     }
     try await ContrastAllergy(of: change.set.patient(order.patientID), in: change.set).review(order)
   }

@@ -17,7 +17,8 @@ extension OrderBill {
     let isChanged = order.billChanges != before?.billChanges || order.orderStatus != before?.orderStatus
     // Gantry's own entries alone give no cause.
     guard !order.postings.isEmpty, isChanged || order.postings != before?.postings else { return }
-    try await reviewCharges()
+    try await reviewTwins()
+    try await reviewCredits()
     let (charged, paid) = try await totalCents()
     // A patient may pay before the examination.
     let isOverpaid = paid > charged && order.orderStatus?.isOpen != true
@@ -29,11 +30,7 @@ extension OrderBill {
     try await doubts.keep(.refunded, while: refund != nil && isMarked && paid < charged, cause: refund?.id)
   }
 
-  private func reviewCharges() async throws {
-    let twin = try await twinOfExamination()
-    let own = copy(of: try await entry(for: .examination)).summary
-    let detail = twin.map { "\(copy(of: $0).summary) beside \(own)" }
-    try await doubts.keep(.billedTwice, while: twin != nil, detail: detail, cause: twin?.id)
+  private func reviewCredits() async throws {
     let open = try await openEntries().filter { $0.entryKind == nil }
     let stray = open.first { entry in
       let amounts = open.filter { $0.procedureCode == entry.procedureCode }.compactMap(\.chargeAmount)
@@ -80,6 +77,8 @@ extension OrderBill {
     closed.procedureDescription = "Moved to another patient"
     closed.require(\.orderingPhysician, \.procedureCode)
     for entry in entries { Charge(try await set.item(entry.key)).orderId = id }
-    if paid > 0 { try await set.doubts(of: patient).raise(.overpaid, detail: Money(cents: paid)?.description) }
+    guard paid > 0, let amount = Money(cents: paid) else { return }
+    let detail = "\(amount) for \(order.accessionNumber ?? order.id), which has moved to another patient"
+    try await set.doubts(of: patient).raise(.overpaid, detail: detail)
   }
 }

@@ -1,4 +1,3 @@
-internal import Items
 internal import OS
 
 /// The examination's own charge. Its price is that of OBR-23, or else that of the price list.
@@ -68,26 +67,6 @@ extension OrderBill {
     setPrice(price)
   }
 
-  /// A person says that the charge under another code is the examination's.
-  func waiveExamination() async throws {
-    guard let twin = try await twinOfExamination() else { return }
-    try await clear(.examination)
-    use(twin.id, for: .examination)
-  }
-
-  /// A sender's last charge that may be for what Gantry has billed itself. Billing systems have codes of their own.
-  func twinOfExamination() async throws -> Charge? {
-    let own = try await entry(for: .examination)
-    guard posting(of: own) == nil, try await isOpen(own) else { return nil }
-    let contrast = try await entry(for: .contrast)
-    let rivals = try await openEntries().filter {
-      let isCharge = $0.posting != nil && $0.entryKind == nil && $0.chargeAmount?.isNegative == false
-      return isCharge && $0 != contrast && $0.procedureCode != own.procedureCode && !$0.isFurtherService
-    }
-    return order.postings.reversed().lazy.compactMap { link in rivals.first { $0.id == link.transactionId } }.first
-      ?? rivals.first
-  }
-
   private func listedPrice() async throws -> Money? {
     try await PriceList.price(ofProcedure: order.procedureCode ?? "", in: set)
   }
@@ -95,12 +74,5 @@ extension OrderBill {
   private func setPrice(_ price: Money) {
     order.charge = price.description
     order.isPriceOutdated = false
-  }
-}
-
-extension Charge {
-  /// Its modifiers say so, or it has the HCPCS code of a supply or a drug.
-  fileprivate var isFurtherService: Bool {
-    self.modifiers.map(ChargeSegment.isSeparate) == true || self.procedureCode?.wholeMatch(of: /[AJQ]\d{4}/) != nil
   }
 }

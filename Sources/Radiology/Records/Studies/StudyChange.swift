@@ -183,7 +183,7 @@ struct StudyChange {
     study.assignedAt = HL7Time.now.iso
     for order in orders.dropFirst() { try await furtherOrders(of: patient.patientID).add(order) }
     try await updateFurtherOrders(of: patient)
-    try await WrongEntry(study: study, set: set).reopenOrders()
+    try await WrongEntry(study: study, set: set).reopenOrders(for: orders)
   }
 
   /// Takes the study out of its chart, or off the review list.

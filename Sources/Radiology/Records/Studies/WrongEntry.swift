@@ -7,19 +7,26 @@ struct WrongEntry {
 
   /// For an order that the study has left. If a person took off its only images, the right ones may still come.
   func doubt(_ order: Order) async throws {
+    if order.studies.isEmpty { try await set.doubts(of: order).close(.alreadyScanned) }
     guard study.refuses(order), order.orderStatus == .completed, order.studies.isEmpty else { return }
     try await set.doubts(of: order).raise(.withoutImages, cause: study.studyId)
     try await set.updateNotices(of: order)
   }
 
   /// For a study that a person has given to other orders than its images name. That is the proof.
-  func reopenOrders() async throws {
+  ///
+  /// - Parameter right: the orders that have it now. The scanner may have done the wrong order's procedure, so they stay open.
+  func reopenOrders(for right: [Order]) async throws {
     for found in try await namedOrders() where found.orderStatus == .completed && found.studies.isEmpty {
       let order = Order(try await set.item(found.key))
       // A message that has completed it may know of an examination without images here.
-      guard try await !StepChange(order: order, set: set, time: .now).reopen() else { continue }
-      try await set.doubts(of: order).raise(.withoutImages, cause: study.studyId)
-      try await set.updateNotices(of: order)
+      if try await !StepChange(order: order, set: set, time: .now).reopen() {
+        try await set.doubts(of: order).raise(.withoutImages, cause: study.studyId)
+        try await set.updateNotices(of: order)
+      }
+      for waiting in right where waiting.orderStatus?.isOpen == true {
+        try await set.doubts(of: Order(try await set.item(waiting.key))).raise(.alreadyScanned, cause: study.studyId)
+      }
     }
   }
 

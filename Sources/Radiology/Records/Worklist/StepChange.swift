@@ -28,6 +28,7 @@ struct StepChange {
     // Images date the start by their arrival.
     order.startedAt = order.startedAt.map { min($0, time.iso) }
     order.serviceDate = step.serviceDate
+    try await bill.doubts.close(.alreadyScanned)
     try await list()
     try await bill.update()
   }
