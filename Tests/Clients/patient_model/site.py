@@ -46,6 +46,7 @@ class Site(Release):
         topology = yaml.safe_load((ROOT / "Cluster/topologies/journeys.yaml").read_text())
         topology |= {"board": {"table": TABLE}, "nodeSettings": {"journalSegmentBytes": 4 << 20}}
         topology["regions"][0]["shards"] = 2
+        topology["imaging"]["dicomPort"] = 0
         (self.folder / "topology.yaml").write_text(yaml.safe_dump(topology))
         self.up("topology.yaml")
         self.region = self.regions[0]
@@ -110,6 +111,11 @@ class Site(Release):
             return None
         assert answer.status_code in (200, 201), f"{service}: {answer.status_code} {answer.text}"
         return answer.json()
+
+    def items(self, patient, kind):
+        values = {":p": {"S": f"PATIENT#{patient}"}, ":s": {"S": f"{kind}#"}}
+        query = {"KeyConditionExpression": "PK = :p AND begins_with(SK, :s)", "ExpressionAttributeValues": values}
+        return insist(lambda: self.client.query(TableName=TABLE, ConsistentRead=True, **query))["Items"]
 
     def sql(self, query, **values):
         with self.querying:

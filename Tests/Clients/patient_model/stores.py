@@ -3,21 +3,33 @@
 import collections
 import re
 
+from scanner import Scanner
 from test_filing import poppler
 from waiting import eventually, until
+
+from patient_model.model import Details
 
 # By the kind of fact. `own` has the model's ids and numbers.
 QUERIES = {
     "patient": "SELECT number, last_name FROM own JOIN patient USING (patient_id) WHERE patient_id NOT IN (SELECT patient_id FROM patient_merge)",
     "merged": "SELECT number, mrn FROM own JOIN patient_merge USING (patient_id) JOIN patient p ON p.patient_id = merged_into",
-    "order": "SELECT number, procedure_code, order_status FROM own JOIN radiology_order USING (patient_id)",
+    "order": """SELECT number, procedure_code, order_status, clinical_indication FROM own JOIN radiology_order USING (patient_id)
+        WHERE procedure_description IS DISTINCT FROM 'Moved to another patient' """,
     "study": """SELECT number, procedure_code, series_count FROM own JOIN imaging_match USING (patient_id)
         JOIN radiology_order USING (order_id) JOIN imaging_study USING (study_id)""",
     "report": """SELECT number, procedure_code, report_status, impression_text FROM own JOIN radiology_order USING (patient_id)
         JOIN radiology_report USING (order_id)""",
-    "bill": "SELECT number, procedure_code, charge_amount::int, payment_status FROM own JOIN billing_ledger USING (patient_id)",
+    "bill": """SELECT number, b.procedure_code, charge_amount::int, patient_responsibility::int, payment_status
+        FROM own JOIN billing_ledger b USING (patient_id) JOIN radiology_order USING (order_id, patient_id)""",
     "ledger": "SELECT number, new_status FROM own JOIN billing_ledger_audit USING (patient_id) WHERE new_status <> 'IN_PROGRESS'",
 }
+OWN = "WITH own (patient_id, number) AS (SELECT * FROM unnest(CAST(:ids AS text[]), CAST(:numbers AS text[])))"
+# The model does not know when these are due.
+OTHER_DOUBTS = "ALLERGIES_AFTER_MOVE", "BILLED_TWICE", "OVERPAID"
+DOUBTS = f"""SELECT DISTINCT number, procedure_code, kind FROM own JOIN radiology_doubt USING (patient_id)
+    LEFT JOIN radiology_order USING (order_id) WHERE settled_at IS NULL AND kind NOT IN {OTHER_DOUBTS}"""
+ENTRIES = """SELECT transaction_id, number, payment_status, procedure_code, service_date, charge_amount, insurance_amount,
+    patient_responsibility FROM own JOIN billing_ledger USING (patient_id)"""
 
 
 class Stores:
@@ -26,8 +38,10 @@ class Stores:
         self.model = model
         self.version = 0
         self.cards = {}
+        # The ledger's rows as they were last seen, by their ids.
+        self.entries = {}
 
-    def compare(self, names=("sql", "pdfs", "fhir", "dicomweb", "board")):
+    def compare(self, names=("sql", "doubts", "table", "worklist", "pdfs", "fhir", "dicomweb", "board")):
         """Waits until each store has agreed with the model."""
         left = dict.fromkeys(names)
 
@@ -40,6 +54,19 @@ class Stores:
             return list(left.values())
 
         eventually(differences, [], seconds=60)
+        self.audit()
+
+    def audit(self):
+        """No entry goes or changes. It may only follow a merge, and become paid."""
+        before, self.entries = self.entries, {name: row for name, *row in self.rows(ENTRIES)}
+        for name, (mrn, status, *content) in before.items():
+            assert name in self.entries, f"the ledger has lost {mrn} {content}"
+            owner, present, *rest = self.entries[name]
+            assert owner in self.model.heirs(mrn) and present in (status, "PAID") and rest == content, f"{before[name]} has become {self.entries[name]}"
+
+    def rows(self, query):
+        patients = self.model.patients
+        return self.site.sql(f"{OWN} {query}", ids=[each.id for each in patients], numbers=[each.mrn for each in patients])
 
     def watch(self):
         """As an open page does. It also fills the board's cache."""
@@ -71,14 +98,34 @@ class Stores:
                     yield "allergy", patient.mrn, allergy["name"]
 
     def sql(self):
-        own = "WITH own (patient_id, number) AS (SELECT * FROM unnest(CAST(:ids AS text[]), CAST(:numbers AS text[])))"
         rows = " UNION ALL ".join(f"SELECT '{kind}', to_json(q) FROM ({query}) q" for kind, query in QUERIES.items())
-        patients = self.model.patients
-        for kind, row in self.site.sql(f"{own} {rows}", ids=[each.id for each in patients], numbers=[each.mrn for each in patients]):
+        for kind, row in self.rows(rows):
             _, first, *_ = row.values()
             # An erasure leaves blank rows for the bill to refer to.
             if kind not in ("patient", "order") or not first.startswith("erased-"):
                 yield kind, *row.values()
+
+    def doubts(self):
+        return map(tuple, self.rows(DOUBTS))
+
+    def table(self):
+        for patient in self.model.patients:
+            for order in self.site.items(patient.id, "ORDER"):
+                if "closedCopyOf" not in order and not patient.is_erased:
+                    details = (order.get(name, {}).get("S") for name in ("clinicalIndication", "medicalAlerts", "laterality"))
+                    yield patient.mrn, order["accessionNumber"]["S"], Details(*details)
+
+    def worklist(self):
+        """The titles of doubts precede the order's own alerts."""
+        keys = dict.fromkeys(["ReasonForTheRequestedProcedure", "MedicalAlerts", "RequestedProcedureDescription"], "")
+        scanner = Scanner(self.site.region["imaging"]["dicom"])
+        for patient in self.model.active:
+            for entry in scanner.find(PatientID=patient.mrn, **keys)[1]:
+                alerts = [entry.MedicalAlerts] if isinstance(entry.MedicalAlerts, str) else list(entry.MedicalAlerts)
+                alert = next((each for each in alerts if each.startswith("Alert")), None)
+                side = next(iter(entry.RequestedProcedureDescription.split()[2:]), None)
+                details = Details(entry.ReasonForTheRequestedProcedure or None, alert, side)
+                yield entry.PatientID, str(entry.PatientName), entry.AccessionNumber, details, "Check the patient" in alerts
 
     def pdfs(self):
         """Reads the whole bucket, so it also finds a file that no chart lists."""
