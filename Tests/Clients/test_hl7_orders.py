@@ -382,7 +382,7 @@ def test_each_charge_is_billed_once(chart, gateway, status):
         chart.send("DFT^P03", "ORC|RE|P@", charge("1", "X1", f11="130&USD"), charge("2", "DYE", f10="3", f12="10.25"))
     chart.send("DFT^P03", charge("3", "DYE", "CD", f11="10.25"), "ORC|RE|P@")
     chart.send("DFT^P03", "ORC|RE|P@", charge("1", "X1", f11="99"), refused_at="FT1-11")
-    chart.send("DFT^P03", "ORC|RE|P@", charge("4", "X1", "PY", f11="99"), refused_at="FT1-6")
+    chart.send("DFT^P03", "ORC|RE|P@", charge("4", "X1", "ZZ", f11="99"), refused_at="FT1-6")
     chart.send("DFT^P03", charge("4", "X1", f11="99"), refused_at="FT1-23")
     gateway.accept(order(chart.mrn, "SC", "CM", at="1100"))
     expected = [[decimal.Decimal(amount), "2024-07-14"] for amount in ["-10.25", "30.75", "130"]]
