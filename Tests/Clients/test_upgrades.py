@@ -9,7 +9,9 @@ import signal
 import subprocess
 
 import pytest
+from billing_office import Account, line
 from clusters import BINARY, ROOT, attempt, gantry, refusal
+from patient_model.model import Details
 from patient_model.sequence import Sequence
 from patient_model.site import Site
 from releases import Release, key
@@ -172,13 +174,13 @@ def test_radiology_opens_whole_and_its_merges_become_right(tmp_path):
         sequence.admit(5)
         for patient in sequence.model.patients:
             sequence.play("note", patient)
-            sequence.play("order", patient)
+            sequence.play("order", patient, Details())
             sequence.play("scan", sequence.model.exams[-1])
             sequence.await_images(patient)
             sequence.play("report")
         # The survivor of the first merge is merged in turn.
         first, second, third, *_ = sequence.model.patients
-        for step in ["pay"], ["correct"], ["order"], ["merge", first, second], ["merge", second, third], ["rename"]:
+        for step in ["pay"], ["correct", "HIS"], ["order", first, Details()], ["merge", first, second], ["merge", second, third], ["rename", "HIS"]:
             sequence.play(*step)
         sequence.stores.compare(["sql", "pdfs", "board"])
 
@@ -188,6 +190,49 @@ def test_radiology_opens_whole_and_its_merges_become_right(tmp_path):
         today.check()
         sequence.go_on(40)
         today.check()
+
+
+def test_radiology_keeps_every_entry_and_payment_and_goes_on_billing(tmp_path):
+    whole = "SELECT * FROM billing_ledger ORDER BY 1"
+    with Site(os.path.abspath(EARLIER), tmp_path) as earlier:
+        accounts = paid, posted, wrong, right, third = [Account(earlier) for _ in range(5)]
+        paid.examine(400).pay_by_sql(400)
+        lines = line("CG", 200, posted.code), line("CG", 60, "DYE", f26="JW"), line("CD", 20, "DYE")
+        posted.examine(200).post(*lines)
+        posted.pay_by_sql(200)
+        of_posted = (posted.code, 200, "PAID"), ("DYE", 60, "PENDING"), ("DYE", -20, "PENDING")
+        posted.expect_ledger(*of_posted)
+        # Release 0.3.0 cannot move an order.
+        can_move = not subprocess.check_output([earlier.binary, "--version"], text=True).startswith("0.3.")
+        (wrong if can_move else right).examine(300).pay_by_sql(300)
+        if can_move:
+            right.take_order(wrong)
+            wrong.expect_ledger((wrong.code, 300, "PAID"), (wrong.code, -300, "PENDING"))
+            right.pay_by_sql(300)
+        rows = earlier.sql(whole)
+
+    with Site(BINARY, tmp_path) as today:
+        for account in accounts:
+            account.site = today
+        # The ledger must not change by a message that says nothing new, either.
+        posted.post(*lines)
+        paid.report("C")
+        today.check()
+        assert today.sql(whole) == rows
+
+        former = paid.correct(650)
+        paid.expect_ledger((former, 400, "PAID"), (former, -400, "PENDING"), (paid.code, 650, "PENDING"))
+        paid.expect_sums(650, (400, 400, 0))
+        posted.post(line("PY", 240))
+        posted.expect_ledger(*((code, amount, "PAID") for code, amount, _ in of_posted), (posted.code, 0, "PAID"))
+        third.take_order(right)
+        right.expect_ledger((right.code, 300, "PAID"), (right.code, -300, "PENDING"))
+        third.expect_ledger((third.code, 300, "PENDING"))
+        third.expect_sums(300, (600, 600, 0) if can_move else (300, 300, 0))
+        today.check()
+        # Only an entry's order, its status and the time of its change may differ.
+        now = {row[0]: row for row in today.sql(whole)}
+        assert [(now[row[0]][2:8], now[row[0]][9:11]) for row in rows] == [(row[2:8], row[9:11]) for row in rows]
 
 
 def test_a_fault_that_the_earlier_release_ignores_is_not_reported_as_done(tmp_path):
