@@ -118,7 +118,7 @@ def test_a_wrong_worklist_entry_is_reopened_and_credited_once_its_study_is_reass
     assert scanner.entry(ada.accession) is None
 
     command(site, "imaging", "review", "--undo", entry.StudyInstanceUID)
-    ada.expect_doubts("WITHOUT_IMAGES")
+    ada.expect_doubts("TAKEN_OFF", "WITHOUT_IMAGES")
     command(site, "imaging", "review", "--assign", entry.StudyInstanceUID, "--patient", bo.mrn, "--order", bo.accession, "--force")
     until(lambda: scanner.entry(ada.accession))
     ada.expect_ledger((ada.code, 400, "PENDING"), (ada.code, -400, "PENDING"))
