@@ -108,14 +108,14 @@ def test_corrections_cancellations_and_moves_reach_sql(ris, gateway, sql):
     wrong, right = Chart(ris, gateway), Chart(ris, gateway)
     wrong.send("ORM^O01", "ORC|NW|P@", segment("OBR", f4="KL^Knee left", f23="100"))
     wrong.report("F", *SIGNED, procedure="KL^Knee left")
-    wrong.report("C", *SIGNED, procedure="KR^Knee right")
+    wrong.send("ORU^R01", segment("OBR", f2="P@", f4="KR^Knee right", f23="100", f25="C"), *SIGNED)
     (order_id,) = wrong.one("ORDER", "orderId")
     query = f"""SELECT mrn, order_status, o.procedure_code AS ordered, b.procedure_code, sum(charge_amount)
         FROM radiology_order o JOIN billing_ledger b USING (order_id, patient_id) JOIN patient USING (patient_id)
-        WHERE order_id = '{order_id}' GROUP BY 1, 2, 3, 4"""
-    eventually(lambda: sql(query), [[wrong.mrn, "COMPLETED", "KR", "KR", 100]])
+        WHERE order_id = '{order_id}' GROUP BY 1, 2, 3, 4 ORDER BY 4"""
+    eventually(lambda: sql(query), [[wrong.mrn, "COMPLETED", "KR", "KL", 0], [wrong.mrn, "COMPLETED", "KR", "KR", 100]])
     wrong.report("X")
-    eventually(lambda: sql(query), [[wrong.mrn, "CANCELLED", "KR", "KR", 0]])
+    eventually(lambda: sql(query), [[wrong.mrn, "CANCELLED", "KR", code, 0] for code in ["KL", "KR"]])
     right.send("ORU^R01", segment("OBR", f2=f"P{wrong.mrn}", f25="F"), *SIGNED, at="1100")
     eventually(lambda: sql(query), [[right.mrn, "COMPLETED", "KR", "KR", 100]])
     wrong.send("ADT^A45", f"MRG|{right.mrn}^^^GENERAL^MR", "ORC|XO|P@", at="1200")
@@ -386,7 +386,9 @@ def test_each_charge_is_billed_once(chart, gateway, status):
     chart.send("DFT^P03", charge("4", "X1", f11="99"), refused_at="FT1-23")
     gateway.accept(order(chart.mrn, "SC", "CM", at="1100"))
     expected = [[decimal.Decimal(amount), "2024-07-14"] for amount in ["-10.25", "30.75", "130"]]
-    assert sorted(chart.all("BILLING", "chargeAmount serviceDate")) == expected
+    # An order that was completed before the DFT has been billed at its own price.
+    credited = [[decimal.Decimal(amount), "2024-07-15"] for amount in ["120.50", "-120.50"] if status == "CM"]
+    assert sorted(chart.all("BILLING", "chargeAmount serviceDate")) == sorted(expected + credited)
 
 
 def test_the_ledger_has_one_currency(chart):
