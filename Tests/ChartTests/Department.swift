@@ -24,6 +24,7 @@ final class Department {
   /// MSH-3 of the next messages.
   var sender = "RIS"
   var rules = SenderRules()
+  var markupReader: MarkupReader = { _ in .unread(reason: "it is broken") }
   private var count = 0
   private var last: [UInt8] = []
 
@@ -52,7 +53,8 @@ final class Department {
 
   @discardableResult
   func repeatLast() async throws -> [String] {
-    let recorder = MessageRecorder(table, waiting: { _ in }, doubting: { _, _ in })
+    var recorder = MessageRecorder(table, waiting: { _ in }, doubting: { _, _ in })
+    recorder.markupReader = markupReader
     let outcome = try await recorder.record(MessageEnvelope(last), by: rules, fault: nil)
     await recorder.continueWork()
     return switch outcome {

@@ -64,12 +64,12 @@ struct CurrentReport {
 
   var isSigned: Bool { status?.isSigned == true }
 
-  /// Whether it is signed, and readers get neither a text nor a document.
+  /// Whether it is signed, and readers get no text and no document, or only markup.
   var isUnreadable: Bool {
     let isMissing = observations.allSatisfy {
       $0.role == .background || $0.text.hasPrefix(Observation.absentDocument.text)
     }
-    let hasMarkup = observations.contains { $0.text.contains(MarkupText.remark) }
+    let hasMarkup = observations.contains { $0.text.contains(MarkupText.remark) || MarkupText.isShown(in: $0.text) }
     return isSigned && !endsWithWithdrawal && (isMissing || hasMarkup)
   }
   var hasInheritedText: Bool { !observations[.inherited].isEmpty }
@@ -98,7 +98,9 @@ struct CurrentReport {
   var notices: [String] {
     let lacksDocument = observations.contains { $0.text.contains(Observation.absentDocument.text) }
     let hasMarkup = observations.contains { $0.text.contains(MarkupText.remark) }
+    let showsMarkup = observations.contains { MarkupText.isShown(in: $0.text) }
     return [
+      showsMarkup ? "Markup shown. HTML or RTF was not read. Some of its words may be hidden or struck out." : nil,
       hasMarkup ? "Text not shown. It came in HTML or RTF. Read its document, or the sending system's report." : nil,
       lacksDocument ? "Document not stored. Read it in the sending system." : nil,
       hasText ? correctionNotice : "No text. The sender gave none, or withdrew it.",
