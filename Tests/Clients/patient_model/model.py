@@ -132,7 +132,7 @@ class Model:
         self.mark_if_covered(exam)
 
     def mark_if_covered(self, exam):
-        if self.unsettled(exam) and self.balance(exam) <= 0:
+        if any(each.paid for each in self.bill(exam)) and self.balance(exam) <= 0:
             for each in self.bill(exam):
                 each.status = "PAID"
 
@@ -174,6 +174,7 @@ class Model:
         exam.credited = self.unsettled(exam)
         for charge in exam.credited:
             self.credit(charge)
+        self.mark_if_covered(exam)
 
     def resend(self, exam, patient, text):
         self.move(exam, patient)
@@ -194,6 +195,7 @@ class Model:
         charges = self.unsettled(exam)
         for charge in charges:
             self.credit(charge)
+        self.mark_if_covered(exam)
         for each in self.bill(exam):
             each.is_left_behind = True
         exam.patient = patient
