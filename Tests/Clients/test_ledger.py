@@ -46,6 +46,7 @@ def test_a_correction_leaves_a_payment_by_sql_with_its_amount(ada):
     ada.expect_ledger((former, 400, "PAID"), (former, -400, "PENDING"), (ada.code, 650, "PENDING"))
     ada.expect_doubts()
     ada.expect_sums(650, (400, 400, 0))
+    assert ada.rows("charge_amount", "billing_unsettled_credit") == [(-400,)]
 
 
 def test_a_dft_leaves_a_payment_by_sql_with_its_amount(ada):
@@ -57,10 +58,9 @@ def test_a_dft_leaves_a_payment_by_sql_with_its_amount(ada):
     ada.expect_sums(900, (400, 400, 0))
 
 
-def test_contrast_at_the_price_of_the_examination_is_a_second_entry(site, ada):
+def test_contrast_at_the_price_of_the_examination_is_a_second_entry(ada):
     ada.examine(150).post(line("CG", 150, "Q9967"))
     ada.expect_ledger((ada.code, 150, "PENDING"), ("Q9967", 150, "PENDING"))
-    command(site, "doubts", "dismiss", *ada.expect_doubts("BILLED_TWICE"))
     ada.expect_doubts()
     ada.expect_sums(300)
 

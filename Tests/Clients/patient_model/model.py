@@ -43,6 +43,8 @@ class Exam:
     details: Details = Details()
     # The time of the last change of its details, by its sender's clock.
     changed_at: int = 0
+    # Those who have named an alert.
+    senders: set[str] = field(default_factory=set)
     doubts: set[str] = field(default_factory=set)
     series: int = 0
     # The signed versions of its report.
@@ -142,11 +144,18 @@ class Model:
             patient.doubts.add("DISPUTED_IDENTITY")
         patient.name = name
 
-    def change(self, exam, details, time):
+    def change(self, exam, details, sender, time):
         """Like a new name. But a change follows the message that placed the order, whatever their times."""
         if time < exam.changed_at:
             exam.doubts.add("DISPUTED_ORDER")
-        exam.details, exam.changed_at = details, time
+        exam.details, exam.changed_at = replace(details, alert=exam.details.alert), time
+        self.alert(exam, details.alert, sender)
+
+    def alert(self, exam, text, sender):
+        """The alerts of several senders add up."""
+        kept = [exam.details.alert] if exam.senders - {sender} else []
+        exam.details = replace(exam.details, alert="; ".join([*kept, text]))
+        exam.senders.add(sender)
 
     def scan(self, exam):
         exam.series += 1

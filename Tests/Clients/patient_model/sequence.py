@@ -141,6 +141,7 @@ class Sequence:
     def order(self, patient=None, details=None, given="Ada"):
         exam = self.new_exam(patient or self.patient())
         exam.details = details or self.details()
+        exam.senders = {"HIS"} if exam.details.alert else set()
         self.send_order(exam, "NW", exam.details, given=given)
         return f"{exam.accession} {exam.code} for {exam.patient.mrn} in {exam.visit}"
 
@@ -154,7 +155,7 @@ class Sequence:
             sender, details = sender or self.sender(), self.details()
             time = self.time(sender)
             self.send_order(exam, "XO", details, sender=sender, time=time)
-            self.model.change(exam, details, time)
+            self.model.change(exam, details, sender, time)
             return f"{exam.accession} by {sender} at {time}: {details}"
 
     def overtake_change(self):
@@ -169,8 +170,10 @@ class Sequence:
     def overtake_order(self):
         """A change arrives before the message that places its order."""
         exam, time = self.new_exam(self.patient()), self.time("HIS")
-        done = self.change(exam)
-        self.send_order(exam, "NW", self.details(), time=time)
+        done, details = self.change(exam), self.details()
+        self.send_order(exam, "NW", details, time=time)
+        if "HIS" not in exam.senders:
+            self.model.alert(exam, details.alert, "HIS")
         return f"{done}, {exam.code} for {exam.patient.mrn} in {exam.visit}"
 
     def scan(self, exam=None):

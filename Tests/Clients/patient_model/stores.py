@@ -122,7 +122,7 @@ class Stores:
         for patient in self.model.active:
             for entry in scanner.find(PatientID=patient.mrn, **keys)[1]:
                 alerts = [entry.MedicalAlerts] if isinstance(entry.MedicalAlerts, str) else list(entry.MedicalAlerts)
-                alert = next((each for each in alerts if each.startswith("Alert")), None)
+                alert = "; ".join(re.findall(r"Alert\w+", " ".join(alerts))) or None
                 side = next(iter(entry.RequestedProcedureDescription.split()[2:]), None)
                 details = Details(entry.ReasonForTheRequestedProcedure or None, alert, side)
                 yield entry.PatientID, str(entry.PatientName), entry.AccessionNumber, details, "Check the patient" in alerts
