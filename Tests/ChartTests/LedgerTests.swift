@@ -38,7 +38,7 @@ import Testing
     let prices = try lines.map {
       try Price(code: $0.code, amount: Money(typed: $0.amount), agent: $0.agent, isPerMl: $0.agent != nil)
     }
-    try await PriceList(department.table).replace(by: prices)
+    try await SitePrices(department.table).replace(by: prices)
   }
 
   private func scan(_ agent: String, ml: Int, number: String = "1", reason: String? = nil) async throws {

@@ -64,9 +64,9 @@ struct PriceReplacement: ParsableArguments {
 
   func replace(by prices: [Price]) async throws {
     try await options.withTable { _, table in
-      let change = PriceChange(from: try await PriceList(table).all(), to: prices)
+      let change = PriceChange(from: try await SitePrices(table).all(), to: prices)
       try loss.approve(Self.losses(change), asJSON: json)
-      try await PriceList(table).replace(by: prices)
+      try await SitePrices(table).replace(by: prices)
       let open = try await DoubtList(table).all()
       if json { return Terminal.json(Self.document(change, open)) }
       Terminal.print(change.description)

@@ -33,7 +33,7 @@ struct ListPricesCommand: AsyncParsableCommand {
 
   func run() async throws {
     try await options.withTable { _, table in
-      let prices = try await PriceList(table).all()
+      let prices = try await SitePrices(table).all()
       if csv { return Terminal.raw(Array(PriceFile.text(of: prices).utf8)) }
       let rows = prices.map { PriceFile.cells(of: $0) }
       if json { return AnswerPrinter.printJSON(rows, columns: PriceFile.columns, named: "prices") }

@@ -12,7 +12,7 @@ extension OrderBill {
     guard posting(of: try await entry(for: .contrast)) == nil else { return }
     try await clear(.contrast)
     var lacksPrice = false
-    if !studies.isEmpty, try await PriceList.exists(in: set) {
+    if !studies.isEmpty, try await SitePrices.exists(in: set) {
       lacksPrice = true
       if try await isOneInjection(studies) { lacksPrice = try await !billContrast(of: studies[0], at: nil, code: nil) }
     }
@@ -53,7 +53,7 @@ extension OrderBill {
   /// Returns false if code or amount are unknown.
   private func billContrast(of study: StudyImages, at given: Money?, code givenCode: String?) async throws -> Bool {
     let use = study.contrastUse
-    let price = try await PriceList(set.table).price(ofAgent: use?.agent, code: use?.agentCode)
+    let price = try await SitePrices(set.table).price(ofAgent: use?.agent, code: use?.agentCode)
     guard let code = givenCode ?? price?.code, let amount = given ?? price?.total(forMl: use?.volumeMl) else {
       return false
     }

@@ -30,7 +30,7 @@ extension OrderBill {
     if let wanted { try await add(wanted, as: entry(for: .examination).id) }
     // A site without a price list may bill by DFT, or not at all.
     var lacksPrice = wanted == nil
-    if lacksPrice, !hadPrice { lacksPrice = try await PriceList.exists(in: set) }
+    if lacksPrice, !hadPrice { lacksPrice = try await SitePrices.exists(in: set) }
     try await doubts.keep(.noPrice, while: lacksPrice, detail: order.procedureCode)
   }
 
@@ -68,7 +68,7 @@ extension OrderBill {
   }
 
   private func listedPrice() async throws -> Money? {
-    try await PriceList.price(ofProcedure: order.procedureCode ?? "", in: set)
+    try await SitePrices.price(ofProcedure: order.procedureCode ?? "", in: set)
   }
 
   private func setPrice(_ price: Money) {

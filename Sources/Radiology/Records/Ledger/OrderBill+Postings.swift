@@ -135,7 +135,7 @@ extension OrderBill {
 
   /// Systems differ in the sign of a payment or an adjustment. So the order's first one sets it, and the other sign undoes.
   private func addSettlement(_ segment: ChargeSegment, _ sent: ChargeCopy) async throws {
-    let kind: EntryKind = segment.kind == .payment ? .payment : .adjustment
+    let kind: PostingKind = segment.kind == .payment ? .payment : .adjustment
     let earlier = try await entries().filter { $0.entryKind == kind && $0.credits == nil }
     let isReversal = earlier.first.map { $0.wasSentNegative != ($0.isReversal != segment.isNegative) } ?? false
     let amount = isReversal ? -segment.amount : segment.amount

@@ -90,7 +90,7 @@ struct OrderBill {
     entry.transactionId = id
     entry.orderId = order.orderId ?? order.id
     entry.encounterId = order.encounterId
-    entry.entryKind = content.entryKind.flatMap(EntryKind.init)
+    entry.entryKind = content.entryKind.flatMap(PostingKind.init)
     entry.chargeAmount = content.number
     entry.procedureCode = content.procedureCode
     entry.modifiers = content.modifiers

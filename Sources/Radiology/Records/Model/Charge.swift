@@ -8,7 +8,7 @@ package struct ChargeSchema: ChartSchema, ExaminationSchema {
 
   package let transactionId = TextAttribute("transactionId")
   /// Nil for a charge or a credit.
-  package let entryKind = Attribute<EntryKind?>("entryKind")
+  package let entryKind = Attribute<PostingKind?>("entryKind")
   /// Negative for a credit or an adjustment, and 0 for a payment.
   package let chargeAmount = Attribute<Number?>("chargeAmount")
   /// Those of its procedure code, with blanks between them.
@@ -29,7 +29,7 @@ package struct ChargeSchema: ChartSchema, ExaminationSchema {
 }
 
 /// The raw values are stored.
-package enum EntryKind: String, SingleContent, Sendable {
+package enum PostingKind: String, SingleContent, Sendable {
   case payment = "PAYMENT"
   case adjustment = "ADJUSTMENT"
 }

@@ -33,7 +33,7 @@ package struct Price: Equatable, Sendable {
 }
 
 /// The site's prices. They are in the table, so that gateways, imaging and commands all bill alike.
-package struct PriceList: Sendable {
+package struct SitePrices: Sendable {
   private static let procedures = "HL7#PRICES"
   /// Agents are few, and are matched by their words. So they are read all at once.
   private static let agents = "HL7#CONTRAST-PRICES"
