@@ -199,7 +199,7 @@ def test_wrong_usage_says_what_to_give(site):
         ("doubts dismiss", "either ids or --kind"),
         ("doubts dismiss --kind NO_PRIZE", "no kind 'NO_PRIZE'"),
         ("doubts apply --kind NO_PRICE --amount 5", "for one id"),
-        ("doubts apply q-0 --amount 1,200", "no separator of thousands"),
+        ("doubts apply q-0 --amount 1,200", "looks like 1200.50"),
         ("doubts dismiss q-0 --by ' '", "--by takes a name"),
         ("prices --csv --json", "either --csv or --json"),
     ]:
