@@ -51,6 +51,13 @@ import Testing
     #expect(department.all(Doubt.self).first?.doubtDetail?.contains("was Knee left, is Knee right") == true)
   }
 
+  @Test func aChangeWithTheTimeOfTheNewOrderIsNotTakenForIt() async throws {
+    try await department.deliver(order("NW", "both", from: "HIS"))
+    try await department.deliver(order("XO", "left", from: "DESK", behindMs: 60_000))
+    try await department.deliver(order("XO", "right", from: "RIS", behindMs: 600_000))
+    #expect(department.doubts == [.disputedOrder])
+  }
+
   @Test func aStatusMessageThatUndoesAnotherSendersChangeIsADoubt() async throws {
     try await department.deliver(order("NW", "left", from: "HIS"))
     try await department.deliver(order("XO", "right", from: "HIS"))

@@ -43,8 +43,8 @@ class Exam:
     details: Details = Details()
     # The time of the last change of its details, by its sender's clock.
     changed_at: int = 0
-    # Those who have named an alert.
-    senders: set[str] = field(default_factory=set)
+    # What each sender has last said.
+    said: dict[str, Details] = field(default_factory=dict)
     doubts: set[str] = field(default_factory=set)
     series: int = 0
     # The signed versions of its report.
@@ -146,16 +146,17 @@ class Model:
 
     def change(self, exam, details, sender, time):
         """Like a new name. But a change follows the message that placed the order, whatever their times."""
-        if time < exam.changed_at:
+        repeats_old_side = sender in exam.said and exam.said[sender].side == details.side != exam.details.side
+        if time < exam.changed_at or repeats_old_side:
             exam.doubts.add("DISPUTED_ORDER")
         exam.details, exam.changed_at = replace(details, alert=exam.details.alert), time
-        self.alert(exam, details.alert, sender)
+        self.hear(exam, details, sender)
 
-    def alert(self, exam, text, sender):
+    def hear(self, exam, details, sender):
         """The alerts of several senders add up."""
-        kept = [exam.details.alert] if exam.senders - {sender} else []
-        exam.details = replace(exam.details, alert="; ".join([*kept, text]))
-        exam.senders.add(sender)
+        kept = [exam.details.alert] if any(each.alert for name, each in exam.said.items() if name != sender) else []
+        exam.details = replace(exam.details, alert="; ".join([*kept, details.alert]))
+        exam.said[sender] = details
 
     def scan(self, exam):
         exam.series += 1

@@ -141,7 +141,7 @@ class Sequence:
     def order(self, patient=None, details=None, given="Ada"):
         exam = self.new_exam(patient or self.patient())
         exam.details = details or self.details()
-        exam.senders = {"HIS"} if exam.details.alert else set()
+        exam.said["HIS"] = exam.details
         self.send_order(exam, "NW", exam.details, given=given)
         return f"{exam.accession} {exam.code} for {exam.patient.mrn} in {exam.visit}"
 
@@ -172,8 +172,8 @@ class Sequence:
         exam, time = self.new_exam(self.patient()), self.time("HIS")
         done, details = self.change(exam), self.details()
         self.send_order(exam, "NW", details, time=time)
-        if "HIS" not in exam.senders:
-            self.model.alert(exam, details.alert, "HIS")
+        if "HIS" not in exam.said:
+            self.model.hear(exam, details, "HIS")
         return f"{done}, {exam.code} for {exam.patient.mrn} in {exam.visit}"
 
     def scan(self, exam=None):

@@ -92,7 +92,7 @@ extension Entity {
 
   /// Whether the message that placed the order or registered the patient has set the present value.
   func isFromOpening<Value>(_ field: Field<Value>) -> Bool {
-    item.allSignedMs(for: Self.name(field)).contains(-timeMs(of: field))
+    item.allSignedMs(for: Self.name(field)).max() ?? 0 < 0
   }
 
   /// Whether the message has changed a value that, by the clocks, was the newer one.
