@@ -51,10 +51,11 @@ import Testing
     #expect(department.all(Doubt.self).first?.doubtDetail?.contains("was Knee left, is Knee right") == true)
   }
 
-  @Test func aChangeWithTheTimeOfTheNewOrderIsNotTakenForIt() async throws {
+  @Test(arguments: [("RIS", 600_000), ("HIS", 0)])
+  func aChangeWithTheTimeOfTheNewOrderIsNotTakenForIt(sender: String, behindMs: Int) async throws {
     try await department.deliver(order("NW", "both", from: "HIS"))
     try await department.deliver(order("XO", "left", from: "DESK", behindMs: 60_000))
-    try await department.deliver(order("XO", "right", from: "RIS", behindMs: 600_000))
+    try await department.deliver(order("XO", "both", from: sender, behindMs: behindMs))
     #expect(department.doubts == [.disputedOrder])
   }
 

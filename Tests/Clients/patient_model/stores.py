@@ -58,9 +58,15 @@ class Stores:
 
     def audit(self):
         """No entry goes or changes. It may only follow a merge, and become paid."""
-        before, self.entries = self.entries, {name: row for name, *row in self.rows(ENTRIES)}
+        before = self.entries
+
+        def lost():
+            self.entries = {name: row for name, *row in self.rows(ENTRIES)}
+            return [row for name, row in before.items() if name not in self.entries]
+
+        # A row that a merge moves may be absent for a moment.
+        eventually(lost, [], 60)
         for name, (mrn, status, *content) in before.items():
-            assert name in self.entries, f"the ledger has lost {mrn} {content}"
             owner, present, *rest = self.entries[name]
             assert owner in self.model.heirs(mrn) and present in (status, "PAID") and rest == content, f"{before[name]} has become {self.entries[name]}"
 

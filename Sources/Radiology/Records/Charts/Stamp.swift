@@ -90,6 +90,12 @@ extension Entity {
     return item.allSignedMs(for: name).count > (item.signedMs(of: sender, for: name) == 0 ? 0 : 1)
   }
 
+  /// Whether another sender may have set the present value. Two senders' messages may have the same time.
+  func mayBeFromAnother<Value>(_ field: Field<Value>, than sender: String) -> Bool {
+    let ms = timeMs(of: field)
+    return timeMs(of: field, by: sender) != ms || item.allSignedMs(for: Self.name(field)).count { abs($0) == ms } > 1
+  }
+
   /// Whether the message that placed the order or registered the patient has set the present value.
   func isFromOpening<Value>(_ field: Field<Value>) -> Bool {
     item.allSignedMs(for: Self.name(field)).max() ?? 0 < 0

@@ -71,7 +71,7 @@ struct OrderReview {
 
   /// A status message repeats the details that its sender knows. Those may be from before another sender's change.
   private func undoesAnotherSender(_ sender: String) -> Bool {
-    func isOthers(_ field: Order.TextField) -> Bool { before.timeMs(of: field, by: sender) != before.timeMs(of: field) }
+    func isOthers(_ field: Order.TextField) -> Bool { before.mayBeFromAnother(field, than: sender) }
     let hasOtherSide = before.laterality != nil && before.laterality != order.laterality
     let namesOtherSide = ProcedureName(order).namesOtherSide(than: ProcedureName(before))
     let isBack = order.procedureCode == order.placedCode && before.procedureCode != order.procedureCode
