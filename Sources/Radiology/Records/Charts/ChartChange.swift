@@ -50,6 +50,8 @@ final class ChartChange {
   var merges: [PatientMerge] = []
   /// Describes the present PID if it has another given name, date of birth or sex than its patient, as a twin's would.
   var otherPerson: String?
+  /// An ADT message makes its person the chart's. Any other may be about somebody else.
+  var mayBeOfTwin: Bool { otherPerson != nil && type != "ADT" }
   /// The PV1 that follows the present PID.
   private(set) var presentVisit: HL7Segment?
 

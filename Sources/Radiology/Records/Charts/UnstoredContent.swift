@@ -19,9 +19,11 @@ enum UnstoredContent {
   ///
   /// Nearly every message has some of the others, so warnings of them would hide those that matter.
   static func flag(_ group: HL7Message, in patient: Patient, by change: ChartChange) {
-    let charges = group.segments.filter { $0.name == "FT1" && !$0[11].or($0[12]).isEmpty }
+    let charges = group.segments.filter { $0.name == "FT1" && !ChargeSegment.price(in: $0).isEmpty }
     if change.type != "DFT", !charges.isEmpty {
-      let lines = charges.map { "\($0[25].or($0[7])[1].text ?? "") \($0[11].or($0[12])[1, 1].text ?? "")" }
+      let lines = charges.map {
+        "\(ChargeSegment.procedure(in: $0)[1].text ?? "") \(ChargeSegment.price(in: $0)[1, 1].text ?? "")"
+      }
       let warning = "FT1: the charge is not billed; send it in a DFT message"
       change.doubt(.unbilledCharge, of: patient, warning, detail: lines.joined(separator: "; "))
       add("charges", to: patient)

@@ -24,8 +24,7 @@ struct BodyMeasure {
   /// Returns the segments that it has stored. A report's "weight" may be that of a fetus or an organ.
   static func record(_ group: HL7Message, in patient: Patient, by change: ChartChange) -> [HL7Segment] {
     let bringsResult = ["ORU", "MDM", "DFT"].contains(change.type) || group["ORC"][1].text == "RE"
-    let mayBeOfTwin = change.otherPerson != nil && change.type != "ADT"
-    if bringsResult || mayBeOfTwin { return [] }
+    if bringsResult || change.mayBeOfTwin { return [] }
     var stored: [HL7Segment] = []
     for segment in group.segments where segment.name == "OBX" && !segment[5].isEmpty {
       guard let measure = all.first(where: { $0.isNamed(by: segment[3]) }) else { continue }

@@ -14,8 +14,8 @@ struct ClinicalChange {
   func record(_ group: HL7Message, besideForms rest: HL7Message?, in encounter: String?) async throws {
     try DeathChange(change: change, patient: patient).record(group["PID"])
     update(\.allergyEntries, of: patient, .allergies, by: group.segments, isWholeList: false)
-    if let person = change.otherPerson, change.type != "ADT", group.has("AL1") || group.has("IAM") {
-      change.doubt(.allergiesAfterMove, of: patient, nil, detail: person)
+    if change.mayBeOfTwin, group.has("AL1") || group.has("IAM") {
+      change.doubt(.allergiesAfterMove, of: patient, nil, detail: change.otherPerson)
     }
     guard group.has("DG1") else { return }
     if change.type != "ADT" {

@@ -76,7 +76,9 @@ struct OrderReview {
     let namesOtherSide = ProcedureName(order).namesOtherSide(than: ProcedureName(before))
     let isBack = order.procedureCode == order.placedCode && before.procedureCode != order.procedureCode
     let undoesChange = isBack && !before.isFromOpening(\.procedureCode)
-    return (hasOtherSide && isOthers(\.laterality)) || ((namesOtherSide || undoesChange) && isOthers(\.procedureCode))
+    let undoesSide = hasOtherSide && isOthers(\.laterality)
+    let undoesProcedure = (namesOtherSide || undoesChange) && isOthers(\.procedureCode)
+    return undoesSide || undoesProcedure
   }
 
   /// Other steps follow each other by their states.

@@ -21,7 +21,12 @@ struct ChargeSegment {
   /// Those of FT1-26, sorted, with blanks between them.
   let modifiers: String?
 
-  var procedure: HL7Value { segment[25].or(segment[7]) }
+  var procedure: HL7Value { Self.procedure(in: segment) }
+
+  static func procedure(in segment: HL7Segment) -> HL7Value { segment[25].or(segment[7]) }
+
+  /// The total, or else the price of one unit.
+  static func price(in segment: HL7Segment) -> HL7Value { segment[11].or(segment[12]) }
 
   /// Whether a payment names an insurance plan or an insurer's amount.
   var isFromInsurer: Bool { segment[6][1].text?.uppercased() != "CO" && !segment[14].or(segment[15]).isEmpty }
@@ -37,7 +42,7 @@ struct ChargeSegment {
     guard let stated = Self.kinds[segment[6][1].text?.uppercased() ?? ""] else {
       throw segment[6].fault(.unknownValue, "the transaction type is none of CG, CD, PY, CO and AJ")
     }
-    let price = segment[11].or(segment[12])[1, 1]
+    let price = Self.price(in: segment)[1, 1]
     let text = price.text ?? ""
     let quantity = segment[10].text ?? "1"
     guard let unit = Money(text.trimmingPrefix("-")) else {

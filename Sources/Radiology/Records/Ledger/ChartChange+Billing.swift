@@ -14,7 +14,7 @@ extension ChartChange {
   /// The ledger adds up bare amounts. So the first currency that a charge names holds for the table.
   func checkCurrencies() async throws {
     for segment in message.segments where segment.name == "OBR" || (segment.name == "FT1" && type == "DFT") {
-      let field = (segment.name == "OBR" ? segment[23] : segment[11].or(segment[12]))[1, 2]
+      let field = (segment.name == "OBR" ? segment[23] : ChargeSegment.price(in: segment))[1, 2]
       guard let currency = try identifierText(field)?.uppercased() else { continue }
       if let known = LedgerCurrency(try await set.look(at: LedgerCurrencySchema.key)).currency {
         if known != currency { throw field.fault(.unknownValue, "the ledger has another currency; convert the amount") }

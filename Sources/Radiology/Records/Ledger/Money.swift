@@ -27,11 +27,11 @@ package struct Money: Hashable, Sendable, CustomStringConvertible {
   /// Reads what a person has typed: `120,50` or `$1,200.50`. `1,200` and `1.200` have two meanings, and are refused.
   package init(typed text: String) throws {
     var bare = text.replacing(/^[$€£]\s?|\s?[$€£]$/, with: "")
-    if let grouped = bare.wholeMatch(of: /(\d{1,3}(?:,\d{3})+)\.(\d\d)|(\d{1,3}(?:\.\d{3})+),(\d\d)/) {
-      bare = "\((grouped.1 ?? grouped.3 ?? "").filter(\.isNumber)).\(grouped.2 ?? grouped.4 ?? "")"
-    }
+    let centsLength = ".00".count
+    let hasThousands = bare.wholeMatch(of: /\d{1,3}(?:,\d{3})+\.\d\d|\d{1,3}(?:\.\d{3})+,\d\d/) != nil
+    if hasThousands { bare = "\(bare.dropLast(centsLength).filter(\.isNumber))\(bare.suffix(centsLength))" }
     let pointed = bare.replacing(",", with: ".")
-    guard pointed.drop(while: { $0 != "." }).count <= ".00".count, let money = Money(pointed) else {
+    guard pointed.drop(while: { $0 != "." }).count <= centsLength, let money = Money(pointed) else {
       throw CommandError("an amount looks like 1200.50: it has no sign and at most two decimals")
     }
     self = money

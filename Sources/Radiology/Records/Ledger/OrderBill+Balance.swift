@@ -52,8 +52,9 @@ extension OrderBill {
   /// Queries of revenue count only the entries with this status. Credits get it too, so that the sum is right.
   private func markAsPaidIfCovered() async throws {
     let (charged, paid) = try await totalCents()
-    guard paid >= charged, try await entries().contains(where: { $0.entryKind == .payment }) else { return }
-    for entry in try await entries()
+    let all = try await entries()
+    guard paid >= charged, all.contains(where: { $0.entryKind == .payment }) else { return }
+    for entry in all
     where entry.entryKind == nil && [PaymentStatus.pending, PaymentStatus.submitted].contains(entry.paymentStatus) {
       Charge(try await set.item(entry.key)).paymentStatus = PaymentStatus.paid
     }

@@ -71,15 +71,19 @@ extension OrderBill {
     if isOpen, posting(of: present) != nil {
       try await addPosted(content)
       let isOtherSide = Set([present.modifiers, content.modifiers]) == ["LT", "RT"]
-      return isOtherSide ? () : try await doubt(content)
+      if !isOtherSide { try await doubt(content) }
+      return
     }
     // The service may be free, or its sender may price it later.
     if content.number?.isZero == true {
       try await addPosted(content)
-      return isOpen || Money(order.charge ?? "")?.cents ?? 0 > 0 ? try await doubt(content) : ()
+      let hasPrice = (Money(order.charge ?? "")?.cents ?? 0) > 0
+      if isOpen || hasPrice { try await doubt(content) }
+      return
     }
-    let wasOvertaken = try await wasOvertakenByCredit(content)
-    if isOpen || (wasOvertaken && posting(of: present) == nil), content.isSame(as: present) {
+    var standsForOwn = posting(of: present) == nil && content.isSame(as: present)
+    if standsForOwn, !isOpen { standsForOwn = try await wasOvertakenByCredit(content) }
+    if standsForOwn {
       link(content, to: present)
     } else {
       try await clear(service)
