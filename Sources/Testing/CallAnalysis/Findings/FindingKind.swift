@@ -1,6 +1,9 @@
 /// The raw values are in reports.
 public enum FindingKind: String, Sendable, CaseIterable {
+  case dataDestroyed = "data-destroyed"
+  case missingObject = "missing-object"
   case lostUpdate = "lost-update"
+  case formerHolderWrote = "former-holder-wrote"
   case staleWriteBack = "stale-write-back"
   case appliedTwice = "applied-twice"
   case failedOnOwnWrite = "failed-on-own-write"
@@ -24,7 +27,10 @@ public enum FindingKind: String, Sendable, CaseIterable {
 
   package var title: String {
     switch self {
+    case .dataDestroyed: "Stored data was destroyed"
+    case .missingObject: "An item names an object that is gone"
     case .lostUpdate: "An update was lost to another writer"
+    case .formerHolderWrote: "A former holder of a lease still wrote"
     case .staleWriteBack: "A stale read was written back"
     case .appliedTwice: "A change was applied twice"
     case .failedOnOwnWrite: "A retry failed on its own first write"
@@ -50,17 +56,20 @@ public enum FindingKind: String, Sendable, CaseIterable {
 
   /// A finding of this kind shows that data is wrong. The other kinds show a risk, a cost or a wrong answer.
   package var isLoss: Bool {
-    [.lostUpdate, .staleWriteBack, .appliedTwice, .writeGivenUp, .lostBetweenRegions, .skippedRecords].contains(self)
+    [
+      .dataDestroyed, .missingObject, .lostUpdate, .formerHolderWrote, .staleWriteBack, .appliedTwice, .writeGivenUp,
+      .lostBetweenRegions, .skippedRecords,
+    ].contains(self)
   }
 
   /// What a finding counts.
   var unit: String {
     switch self {
-    case .lostUpdate, .staleWriteBack, .writeGivenUp, .lostBetweenRegions: "write"
+    case .lostUpdate, .formerHolderWrote, .staleWriteBack, .writeGivenUp, .lostBetweenRegions: "write"
     case .skippedRecords: "record"
-    case .halfDone, .wrongResult, .wrongAnswer, .crashed, .checkFailed, .neverEnded: "run"
+    case .dataDestroyed, .halfDone, .wrongResult, .wrongAnswer, .crashed, .checkFailed, .neverEnded: "run"
     case .appliedTwice, .failedOnOwnWrite, .repeatedWrite, .retryWithoutBackoff: "repeat"
-    case .unprocessedDropped: "item"
+    case .unprocessedDropped, .missingObject: "item"
     case .pageNotContinued, .expiredItemUsed: "result"
     case .scanForQuery: "scan"
     case .hotKey, .streamReadTooOften: "call"
@@ -69,6 +78,18 @@ public enum FindingKind: String, Sendable, CaseIterable {
 
   package var advice: String {
     switch self {
+    case .dataDestroyed:
+      "A write that reports an error, or fails its condition in a retry, may have taken effect. Read with "
+        + "ConsistentRead what is stored before you undo or delete anything. Put writes that belong together into one "
+        + "transaction, or let the next run repair what a broken one has left."
+    case .missingObject:
+      "Store the object first, then the item that names it. After an error the item may be stored all the same, so "
+        + "delete the object only when a read with ConsistentRead shows that no item names it. Or leave it to a later "
+        + "clean-up."
+    case .formerHolderWrote:
+      "A holder can stall after its last look at the lease, and its write can arrive late. Let the write itself check "
+        + "the lease: put it into a transaction with a ConditionCheck on the lease's owner. Or count the leases, store "
+        + "that fencing token with the data, and write on the condition that the stored one is not higher."
     case .lostUpdate:
       "Another writer can change the item between your read and your write. Write on the condition that a "
         + "version is still the one that you read, and read again if it fails. Store an id of the change too, and "
@@ -145,12 +166,13 @@ public enum FindingKind: String, Sendable, CaseIterable {
   package var link: String {
     let page: String =
       switch self {
-      case .lostUpdate, .appliedTwice, .failedOnOwnWrite, .repeatedWrite: "WorkingWithItems.html"
+      case .lostUpdate, .formerHolderWrote, .appliedTwice, .failedOnOwnWrite, .repeatedWrite: "WorkingWithItems.html"
       case .staleWriteBack: "HowItWorks.ReadConsistency.html"
       case .writeGivenUp, .wrongResult, .wrongAnswer, .crashed, .checkFailed, .neverEnded: "Programming.Errors.html"
       case .lostBetweenRegions: "GlobalTables.html"
       case .skippedRecords, .streamReadTooOften: "Streams.html"
-      case .halfDone: "transaction-apis.html"
+      case .dataDestroyed, .halfDone: "transaction-apis.html"
+      case .missingObject: "bp-use-s3-too.html"
       case .unprocessedDropped: "Programming.Errors.html#Programming.Errors.BatchOperations"
       case .expiredItemUsed: "TTL.html"
       case .pageNotContinued: "Query.Pagination.html"
