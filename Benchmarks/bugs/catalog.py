@@ -6,7 +6,9 @@ from pathlib import Path
 from typing import Literal
 
 HERE = Path(__file__).resolve().parent
-BUILD = HERE.parents[1] / ".build/bugs"
+# Installed packages know their own path. So checkouts that share this folder through a link must agree on its name.
+BUILD = (HERE.parents[1] / ".build/bugs").resolve()
+PYTHON = "3.11.13"
 
 
 @dataclass(frozen=True)
@@ -21,16 +23,16 @@ class Finding:
 @dataclass(frozen=True)
 class Bug:
     folder: Path
-    report: str
     summary: str
     package: str
     broken: str
     failures: list[str]
     kinds: list[str]
     before: str
+    report: str | None = None
     fixed: str | None = None
     registry: Literal["pypi", "conda-forge"] = "pypi"
-    python: str = "3.11.13"
+    python: str = PYTHON
     needs: list[str] = field(default_factory=list)
     arguments: str = "-- python driver.py"
     mock: str | None = None

@@ -73,7 +73,7 @@ def main() -> None:
     if options.list:
         for bug in bugs:
             print(f"{bug.name} ({bug.set_name}): {bug.package} {bug.broken}, fix: {bug.fixed or 'none'}")
-            print(f"  {bug.summary}\n  {bug.report}")
+            print(f"  {bug.summary}\n  {bug.report or 'no public report'}")
     elif not score(bugs, options.quick):
         sys.exit(1)
 

@@ -23,5 +23,10 @@ ttl() {
   call UpdateTimeToLive '{"TableName": "'"$1"'", "TimeToLiveSpecification": {"Enabled": true, "AttributeName": "'"$2"'"}}'
 }
 
+# bucket NAME : `gantry explore` passes the call to moto_server.
+bucket() {
+  curl -sS --fail-with-body --noproxy '*' --aws-sigv4 aws:amz:us-east-1:s3 --user local:local -X PUT "$AWS_ENDPOINT_URL/$1"
+}
+
 # put TABLE ITEM
 put() { call PutItem '{"TableName": "'"$1"'", "Item": '"$2"'}'; }
