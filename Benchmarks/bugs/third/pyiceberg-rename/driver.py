@@ -1,0 +1,4 @@
+from lake import catalog
+
+catalog.rename_table("shop.orders", "shop.sales")
+print("renamed")

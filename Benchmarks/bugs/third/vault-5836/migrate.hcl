@@ -1,0 +1,7 @@
+storage_source "file" {
+  path = "files"
+}
+
+storage_destination "dynamodb" {
+  table = "vault"
+}
