@@ -1,4 +1,4 @@
-"""Explores reported bugs of real packages and their fixes, and prints the score of each set."""
+"""Explores bugs of real packages and their fixes, and prints the score of each set."""
 
 import argparse
 import sys

@@ -30,3 +30,12 @@ def test_only_a_finding_that_describes_the_bug_counts(members, of_bug, of_fix, m
     exploration = importlib.import_module("exploration").read(report)
     assert score.judge(bug, bug.broken, exploration).name == of_bug
     assert score.judge(bug, bug.fixed, exploration).name == of_fix
+
+
+def test_a_bug_needs_no_public_report(monkeypatch, capsys):
+    pytest.importorskip("tomllib")
+    monkeypatch.syspath_prepend(Path(__file__).parents[2] / "Benchmarks/bugs")
+    monkeypatch.setattr("sys.argv", ["run", "--list", "pyiceberg-rename", "pynamodb-44"])
+    importlib.import_module("score").main()
+    lines = [line.strip() for line in capsys.readouterr().out.splitlines()]
+    assert lines[2::3] == ["no public report", "https://github.com/pynamodb/PynamoDB/issues/44"]

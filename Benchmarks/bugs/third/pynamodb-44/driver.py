@@ -1,4 +1,4 @@
-from __future__ import print_function
+"""Lists recent orders. This is Python 2."""
 
 import os
 
@@ -11,9 +11,9 @@ class Order(Model):
         table_name = "orders"
         host = os.environ["AWS_ENDPOINT_URL"]
 
-    id = UnicodeAttribute(hash_key=True)
-    state = UnicodeAttribute()
+    customer = UnicodeAttribute(hash_key=True)
+    day = UnicodeAttribute(range_key=True)
 
 
-for order in Order.scan(state__eq="open"):
-    print(order.id, order.state)
+for order in Order.scan(day__gt="2014-11"):
+    print(order.customer + " " + order.day)
