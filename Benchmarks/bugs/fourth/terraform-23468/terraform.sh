@@ -1,0 +1,3 @@
+# These versions do not read AWS_ENDPOINT_URL.
+export AWS_S3_ENDPOINT="$AWS_ENDPOINT_URL" AWS_DYNAMODB_ENDPOINT="$AWS_ENDPOINT_URL" CHECKPOINT_DISABLE=1
+exec terraform "$@" -no-color
