@@ -415,7 +415,7 @@ let package = Package(
       "Testing/Exploring",
       uses: [
         "Admin", "Bytes", "CallAnalysis", "Client", "Dates", "Drills", "Environment", "Expressions", "Items",
-        "OS", "ReportKit", "TableKit", "Topology",
+        "OS", "ObjectStores", "ReportKit", "TableKit", "Topology",
       ]),
     target(
       "Testing/Recording",

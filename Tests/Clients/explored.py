@@ -1,5 +1,6 @@
 """Small programs to explore: `explored.py NAME`. Their client retries once, and starts much sooner than boto3."""
 
+import contextlib
 import json
 import os
 import socket
@@ -25,7 +26,11 @@ def call(operation, attempts=2, **request):
         f"Content-Type: application/x-amz-json-1.0\r\nContent-Length: {len(body)}\r\n\r\n"
     )
     for _ in range(attempts):
-        with socket.create_connection(("127.0.0.1", int(os.environ["AWS_ENDPOINT_URL"].split(":")[2]))) as line:
+        text = ""
+        with (
+            socket.create_connection(("127.0.0.1", int(os.environ["AWS_ENDPOINT_URL"].split(":")[2]))) as line,
+            contextlib.suppress(TimeoutError),
+        ):
             line.sendall((head + body).encode())
             stream, length = line.makefile("rb"), 0
             while header := stream.readline().strip().lower():

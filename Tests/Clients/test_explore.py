@@ -98,7 +98,7 @@ def test_a_consumer_must_read_a_closed_shard_and_its_child(name, closed_before, 
     results = {case["case"]: case["result"] for case in report["cases"]}
     assert results == {"new-shard@DescribeStream.1": closed_before, "new-shard@GetRecords.1": closing}
     assert {(found["kind"], found["table"]) for found in report["findings"]} <= {("skipped-records", "feed")}
-    assert any(note.startswith("Not judged") for note in report["notes"]) == (closing == "not judged")
+    assert (report["verdict"] == "invalid") == (closing == "not judged")
 
 
 @pytest.mark.parametrize(("name", "result"), [("copy_first_child", "found"), ("copy_all_shards", "held")])

@@ -57,7 +57,7 @@ def test_a_correct_program_is_not_blamed(before, name, failures, cases):
 
 
 def test_nothing_overtakes_a_loop():
-    assert [case["result"] for case in explore("create", "loop", "overtaken")["cases"]] == ["not reached"]
+    assert [case["result"] for case in explore("create", "loop", "overtaken")["cases"]] == ["no effect"]
 
 
 def test_a_program_that_waits_for_an_expiry_can_be_explored():

@@ -49,7 +49,7 @@ def test_cases_side_by_side_give_the_same_report():
 
 @pytest.mark.long
 def test_a_budget_that_leaves_failures_out_can_fail_the_run():
-    options = ["--failures", "late-answer", "--late", "15s", "--budget", "15s", "--require-all"]
+    options = ["--failures", "late-answer", "--late", "15s", "--budget", "15s"]
     report = run(*CREATE, *options, "--", *PROGRAM, "order_and_note")
     assert (report["verdict"], report["complete"]) == ("invalid", False)
     assert report["invalid"] == "--budget left 1 of 2 single failures untried"
@@ -107,7 +107,7 @@ def test_a_program_with_its_own_clock_gets_a_real_wait():
     command = ["--", "env", "-u", "LD_PRELOAD", *LEASES, "lease"]
     assert results(run(*KILLED, "--lease", "5s", *command, "5")) == ["held"]
     report = run(*KILLED, *command, "600")
-    assert results(report) == ["doubt"] and any("--lease" in note for note in report["notes"])
+    assert results(report) == ["not judged"] and "--lease" in report["invalid"]
 
 
 @pytest.mark.long

@@ -24,7 +24,6 @@ def replay(work, case, *options):
         ("deposit", "lost-answer@UpdateItem.1", "applied-twice"),
         ("total double", BATCH, "wrong-answer"),
         ("total crash", BATCH, "crashed"),
-        ("log_in", "stale-read@GetItem.1", "wrong-answer"),
         ("book sorry", "lost-answer@PutItem.1", "failed-on-own-write"),
         ("book 'sold out'", "lost-answer@PutItem.1", "failed-on-own-write"),
         ("lock forever", "lost-answer@PutItem.1", "half-done"),
@@ -38,6 +37,11 @@ def test_a_mistake_is_found(work, case, kind):
 def test_a_correct_program_gets_no_suspicion(work, case):
     report = replay(work, case)
     assert (report["verdict"], report["doubts"]) == ("held", [])
+
+
+def test_an_answer_that_is_only_old_is_a_suspicion():
+    report = replay("log_in", "stale-read@GetItem.1")
+    assert (report["verdict"], kinds(report, "doubts")) == ("held", ["wrong-answer"])
 
 
 def test_the_report_lists_what_is_left_out():

@@ -53,9 +53,12 @@ struct AnswerJudgeTests {
     #expect(verdicts(usual, "08:01:00 total 90 in 95 ms") == ["wrong-answer"])
   }
 
-  @Test(arguments: [("share 0.4", "maybe wrong-answer"), ("share 7.5", "wrong-answer")])
-  func aSmallFractionDoesNotPassAsADurationWithoutARetry(answer: String, verdict: String) {
-    var script = RunScript("stale-read@GetItem.1")
+  @Test(arguments: [
+    ("partial-batch", "share 0.4", "maybe wrong-answer"), ("partial-batch", "share 7.5", "wrong-answer"),
+    ("stale-read", "share 7.5", "maybe wrong-answer"),
+  ])
+  func aSmallFractionOrAnOldAnswerIsASuspicion(failure: String, answer: String, verdict: String) {
+    var script = RunScript("\(failure)@GetItem.1")
     script.get("votes")
     script.exit(0, answer: answer)
     #expect(script.verdicts(RunScript.baseline(answers: ["share 0.1", "share 0.1"]) { $0.get("votes") }) == [verdict])

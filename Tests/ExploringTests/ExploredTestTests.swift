@@ -16,7 +16,7 @@ struct ExploredTestTests {
     let keys = ["ann", "bob"]
     let usual = run(writing: keys, status: 0)
     let failed = run(writing: Array(keys.prefix(writes)), status: 1)
-    #expect(RunJudge(baseline: Baseline([usual, usual], ignoring: []), run: failed).hasJudgedData == (writes != 1))
+    #expect(UnmetCase(failed, Baseline([usual, usual])) == (writes == 1 ? .unfinishedTest : nil))
   }
 
   @Test func adviceNamesTheOptionsOfThePlugin() {

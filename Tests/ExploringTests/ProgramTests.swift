@@ -165,12 +165,12 @@ struct HandlerJudgeTests {
   @Test func aHandlerIsToldHowToGetARecordAgain() {
     let run = baseline.record
     let finding = ExploreFinding(Flaw(.writeGivenUp, ""), in: run, baseline, ExplorePlan(command: ["handler"]))
-    #expect(finding.advice.contains("--report-batch-item-failures"))
+    #expect(finding.text.advice.contains("--report-batch-item-failures"))
   }
 
   @Test func aRepeatThatWasCutOffDoesNotHold() {
-    #expect(UnmetCase(redelivery(total: 5, nil).record, usual: baseline.record) == .handlerStopped)
-    #expect(UnmetCase(redelivery(total: 5, true).record, usual: baseline.record) == nil)
+    #expect(UnmetCase(redelivery(total: 5, nil).record, baseline) == .handlerStopped)
+    #expect(UnmetCase(redelivery(total: 5, true).record, baseline) == nil)
   }
 }
 

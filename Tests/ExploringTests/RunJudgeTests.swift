@@ -37,11 +37,12 @@ struct RunJudgeTests {
     let run = blocked(lease: 60, condition: "attribute_not_exists(id)").record
     let flaw = try #require(RunJudge(baseline: baseline, run: run).flaws.first)
     let finding = ExploreFinding(flaw, in: run, baseline, ExplorePlan(command: ["job"]))
-    #expect(finding.advice.hasPrefix("A lock") == (writtenLast == "lock"))
+    #expect(finding.text.advice.hasPrefix("A lock") == (writtenLast == "lock"))
   }
 
   private func locking(lease: Int) -> Baseline {
     RunScript.baseline(repeats: true) {
+      $0.get("lock")
       $0.write("lock", ["until": $0.now + lease])
       $0.write("lock", nil)
     }

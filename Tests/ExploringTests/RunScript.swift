@@ -69,6 +69,21 @@ struct RunScript {
     record.processes.append(CommandResult(end: .exited(status), seconds: 1, answer: answer))
   }
 
+  /// The starts of `work` are follow-ups.
+  mutating func followUp(_ work: (inout RunScript) -> Void) {
+    var later = self
+    work(&later)
+    record.followUps = Array(later.record.processes.dropFirst(record.processes.count))
+    record.followUpAttempts = Array(later.record.attempts.dropFirst(record.attempts.count))
+  }
+
+  func result(_ baseline: Baseline) -> CaseResult {
+    var listed = ListedCase(failures: record.failures)
+    listed.note(
+      CaseFindings(baseline: baseline, run: record, plan: ExplorePlan(command: ["job"])).all, of: record, baseline)
+    return listed.result
+  }
+
   func verdicts(_ baseline: Baseline) -> [String] {
     RunJudge(baseline: baseline, run: record).flaws.map { ($0.isProven ? "" : "maybe ") + $0.kind.rawValue }
   }

@@ -24,39 +24,54 @@ struct VerdictTests {
     var held = call("PutItem", of: 0)
     held.failure = .interleaved
     let attempts = calls + [held, call("PutItem", of: 1)]
-    return UnmetCase(RunRecord(failures: FailureCase("interleaved@PutItem.1")!, attempts: attempts), usual: RunRecord())
+    let run = RunRecord(failures: FailureCase("interleaved@PutItem.1")!, attempts: attempts, processes: [good, good])
+    return UnmetCase(run, baseline)
   }
+
+  private let good = CommandResult(end: .exited(0))
+  private let baseline = RunScript.baseline { $0.write("order", ["state": "paid"]) }
 
   @Test func noBudgetIsTheDefault() {
     #expect(ExplorePlan(command: ["orders"]).budget == nil)
   }
 
-  @Test func untriedSingleFailuresShowInEveryForm() {
+  @Test func nothingHoldsWithUntriedSingleFailures() {
     let report = report([.held, .notTried, .notTried])
-    #expect(report.hasHeld)
-    #expect(ExplorePage(report).headline.hasPrefix("Incomplete: --budget left 2 of 3 single failures untried."))
+    #expect(report.invalidity == "--budget left 2 of 3 single failures untried")
     #expect(report.json["complete"]?.bool == false)
     #expect(report.json["untried"]?["singles"]?.integer == 2)
-    #expect(report.suite.checks.last?.outcome == .skipped)
+    #expect(report.suite.checks.last?.outcome == .unchecked)
   }
 
-  @Test func requiringAllConcernsOnlySingleFailures() {
-    let cut = report([.held, .notTried]) { $0.requiresAll = true }
-    #expect(cut.verdict == "invalid")
-    #expect(cut.suite.checks.last?.outcome == .unchecked)
+  @Test func untriedPairsDoNotHideTheAnswer() {
     var whole = report([.held]) { $0.requiresAll = true }
     whole.omittedPairs = 7
     #expect(whole.hasHeld)
     #expect(whole.json["complete"]?.bool == true)
   }
 
-  @Test(arguments: [true, false]) func requiringAllFailsIfASlowMachineMayHaveSpoiltACase(hasTimedOut: Bool) {
-    for isRequired in [true, false] {
-      var spoilt = report([.held, .notJudged]) { $0.requiresAll = isRequired }
-      spoilt.cases[1].hasTimedOut = hasTimedOut
-      spoilt.cases[1].unmet = hasTimedOut ? nil : .copiesApart
-      #expect(spoilt.verdict == (isRequired ? "invalid" : "held"))
+  @Test(arguments: UnmetCase.allCases.filter { $0 != .unfinishedTest }, [CaseResult.notReached, .notJudged])
+  func onlyASimilarCaseCanStandForOneThatShowedNothing(unmet: UnmetCase, result: CaseResult) {
+    for (group, requiresAll) in [("", false), ("", true), ("other", false)] {
+      var spoilt = report([.held, result]) { $0.requiresAll = requiresAll }
+      spoilt.cases[1].unmet = unmet
+      spoilt.cases[1].group = group
+      let isCovered = group.isEmpty && !requiresAll && !unmet.mayBeDamage
+      #expect(spoilt.hasHeld == isCovered)
+      #expect(spoilt.json["complete"]?.bool == false)
+      #expect(
+        ExplorePage(spoilt).text.split(whereSeparator: \.isWhitespace).joined(separator: " ").contains(unmet.rawValue))
     }
+  }
+
+  @Test func aFailureThatCannotChangeItsCallHidesNothing() {
+    #expect(report([.held, .noEffect]).hasHeld)
+    #expect(!report([.noEffect]).hasHeld)
+  }
+
+  @Test func theHeadlineCountsTheFailuresThatAreSwitchedOff() {
+    let report = report([.held]) { $0.kinds.removeLast(2) }
+    #expect(ExplorePage(report).headline.contains("Switched off 2 kinds of failure."))
   }
 
   @Test func stoppingAtAFindingOfTheUsualRunDoesNotBlameTheBudget() {
@@ -78,7 +93,6 @@ struct VerdictTests {
 
   @Test(arguments: [Int32(0), 1])
   func aFailedCheckCountsEvenIfTheCopiesHaveNotMet(status: Int32) {
-    let good = CommandResult(end: .exited(0))
     let usual = RunRecord(processes: [good, good], checks: [good, good, good])
     var run = RunRecord(failures: FailureCase("interleaved@PutItem.1")!, processes: [good, good])
     run.checks = [CommandResult(end: .exited(status))]
@@ -86,9 +100,16 @@ struct VerdictTests {
   }
 
   @Test func aRestartThatFailsBeforeItsFirstCallShowsNothing() {
-    var run = RunRecord(processes: [CommandResult(end: .stopped), CommandResult(end: .exited(1))])
-    #expect(UnmetCase(run, usual: RunRecord()) == .restartWithoutCalls)
-    run.attempts = [call("PutItem", of: 1)]
-    #expect(UnmetCase(run, usual: RunRecord()) == nil)
+    var script = RunScript("killed@PutItem.1")
+    script.write("order", ["state": "paid"])
+    script.exit(137)
+    script.exit(1)
+    #expect(UnmetCase(script.record, baseline) == .restartWithoutCalls)
+  }
+
+  @Test func aCommandThatFailsBeforeItsFailureIsBroken() {
+    var script = RunScript("killed@PutItem.1")
+    script.exit(1)
+    #expect(UnmetCase(script.record, baseline) == .failedEarly)
   }
 }

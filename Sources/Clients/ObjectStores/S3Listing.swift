@@ -30,12 +30,12 @@ struct S3Listing {
 }
 
 /// As much of XML as S3's answers need: elements without attributes, and the predefined entities.
-struct XMLText {
+package struct XMLText {
   private let bytes: [UInt8]
 
-  init(_ bytes: [UInt8]) { self.bytes = bytes }
+  package init(_ bytes: [UInt8]) { self.bytes = bytes }
 
-  var text: String {
+  package var text: String {
     var text: String = String(decoding: bytes, as: UTF8.self)
     guard position(of: "&") != nil else { return text }
     for (entity, sign) in [
@@ -48,7 +48,7 @@ struct XMLText {
 
   func element(_ name: String) -> XMLText? { elements(name).first }
 
-  func elements(_ name: String) -> [XMLText] {
+  package func elements(_ name: String) -> [XMLText] {
     var found: [XMLText] = []
     var next: Int = 0
     while let start: Int = position(of: "<\(name)>", from: next), let end: Int = position(of: "</\(name)>", from: start)

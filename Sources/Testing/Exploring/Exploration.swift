@@ -74,9 +74,9 @@ package final class Exploration {
   private func singleFailures(_ baseline: Baseline) -> [FailureCase] {
     let work = baseline.record.failures.work
     // A shard has one handler at a time.
-    let kinds = plan.kinds.filter { $0 == .interleaved ? !plan.isTrigger : !work.isMixed }
-    let all = CaseList(kinds: kinds, triesEveryCall: true).singles(baseline.record)
-    let chosen = plan.requiresAll ? all : CaseList(kinds: kinds).singles(baseline.record)
+    let kinds = plan.kinds.filter { work.isMixed ? $0 == .interleaved : !($0.startsSecondCopy && plan.isTrigger) }
+    let all = CaseList(kinds: kinds, locks: baseline.locks, triesEveryCall: true).singles(baseline.record)
+    let chosen = plan.requiresAll ? all : CaseList(kinds: kinds, locks: baseline.locks).singles(baseline.record)
     report.omittedSimilar += all.count - chosen.count
     return chosen.map { $0.doing(work) }
   }
@@ -85,7 +85,10 @@ package final class Exploration {
   private func tryAll(_ cases: [FailureCase], on runners: [CaseRunner]) async throws {
     let cases = cases.filter { references.baselines[$0.work] != nil }
     let offset = report.cases.count
-    report.cases += cases.map { .init(failures: $0) }
+    report.cases += cases.map { failures in
+      let usual = references.baselines[failures.work]?.record.attempts.first { $0.call == failures.steps[0].call }
+      return ListedCase(failures: failures, group: usual?.group ?? "")
+    }
     let shiftsClock = references.shiftsClock == true
     try await withThrowingTaskGroup(of: (Int, CaseRunner, Result<RunRecord, any Error>).self) { group in
       defer { group.cancelAll() }
@@ -122,7 +125,7 @@ package final class Exploration {
     guard !isBudgetSpent, let baseline = references.baselines[run.failures.work],
       stalls.callsForSecondRun(run, baseline)
     else { return run }
-    report.runs += run.processes.count
+    report.runs += run.continued.processes.count
     let second = try await runner.run(run.failures, baseline, shiftsClock: references.shiftsClock == true)
     stalls.note(secondRun: second, baseline)
     return second
@@ -141,16 +144,15 @@ package final class Exploration {
     guard let baseline = references.baselines[work] else { return }
     let usual = baseline.record
     report.count(run)
-    let unmet = run.hasMetFailures ? UnmetCase(run, usual: usual) : nil
-    var result = unmet?.preventsJudging(run, baseline) == true ? .notJudged : try await examine(run, on: runner)
-    if unmet != nil, result == .held { result = .notJudged }
-    report.cases[place].result = result
-    report.cases[place].hasTimedOut = run.processes.last?.end == .timedOut
-    report.cases[place].unmet = unmet
+    let isApart = UnmetCase(run, baseline)?.preventsJudging(run, baseline) == true
+    let found = isApart ? [] : try await examine(run, on: runner)
+    // Further runs without failures may have changed the baseline.
+    report.cases[place].note(found, of: run, references.baselines[work] ?? baseline)
+    let result = report.cases[place].result
     showIfReplayed(run)
     notes("\(place + 1) of \(report.cases.count)  \(run.failures): \(result.rawValue)")
     guard plan.triesPairs, plan.replay == nil, run.failures.steps.count == 1,
-      [.held, .doubt, .notJudged].contains(result)
+      [.held, .refused, .doubt, .notJudged].contains(result)
     else { return }
     let further = CaseList(kinds: plan.kinds).pairs(after: run, known: Set(usual.attempts.map(\.group)))
     pairs += further.map { (handlesError: $0.handlesError, value: $0.value.doing(work)) }
@@ -161,7 +163,7 @@ package final class Exploration {
     guard let name = plan.replay?.description, name == run.failures.description,
       !report.findings.contains(where: { $0.failures.description == name })
     else { return }
-    report.obstacleOutput = run.output
+    report.obstacleOutput = run.continued.output
   }
 
   private func judgeUsualRun(_ baseline: Baseline) {
@@ -176,31 +178,32 @@ package final class Exploration {
     showIfReplayed(run)
   }
 
-  private func examine(_ run: RunRecord, on runner: CaseRunner) async throws -> CaseResult {
+  private func examine(_ run: RunRecord, on runner: CaseRunner) async throws -> [ExploreFinding] {
     let work = run.failures.work
-    guard run.hasMetFailures else { return .notReached }
     var found = findings(in: run)
     if !found.allSatisfy(report.knows) {
-      try await references.refresh(work, on: runner)
-      if work.isMixed { try await references.refresh(work.reversed, on: runner) }
+      let whole = run.continued
+      let hasLateFailure = !whole.processes.dropFirst().allSatisfy(\.end.isSuccess)
+      let starts = hasLateFailure ? whole.writingStarts(before: whole.processes.count - 1) + 1 : 0
+      try await references.refresh(work, starts: starts, on: runner)
+      if work.isMixed { try await references.refresh(work.reversed, starts: starts, on: runner) }
       found = findings(in: run)
     }
-    let isJudged = references.baselines[work].map { RunJudge(baseline: $0, run: run).hasJudgedData } == true
     for var finding in found {
       if finding.counts, plan.replay == nil, !report.knows(finding) { finding = try await shrunk(finding, on: runner) }
       report.add(finding)
     }
-    guard let first = found.first else { return isJudged ? .held : .notJudged }
-    return first.reason != nil ? .accepted : first.isProven ? .found : isJudged ? .doubt : .notJudged
+    return found
   }
 
   /// Two different pieces of work may take effect in either order.
   private func findings(in run: RunRecord) -> [ExploreFinding] {
     let work = run.failures.work
     guard run.hasMetFailures, let baseline = references.baselines[work] else { return [] }
-    let found = CaseFindings(baseline: baseline, run: run, plan: plan).all
-    guard !found.isEmpty, work.isMixed, let reversed = references.baselines[work.reversed] else { return found }
-    let others = CaseFindings(baseline: reversed, run: run, plan: plan).all
+    let reversed = work.isMixed ? references.baselines[work.reversed] : nil
+    let found = CaseFindings(baseline: baseline, run: run, plan: plan, otherOrder: reversed).all
+    guard !found.isEmpty, let reversed else { return found }
+    let others = CaseFindings(baseline: reversed, run: run, plan: plan, otherOrder: baseline).all
     return others.contains(where: \.counts) ? found : others
   }
 

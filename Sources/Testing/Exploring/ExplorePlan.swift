@@ -15,7 +15,7 @@ package struct ExplorePlan: Sendable {
   package var afterwards: String?
   /// No case begins after this time.
   package var budget: Span?
-  /// Nothing holds unless every single failure is tried, and happens in time.
+  /// Each failure is tried at all similar calls, and no case stands for another.
   package var requiresAll = false
   /// How many cases run side by side.
   package var jobs = 1

@@ -16,6 +16,8 @@ final class References {
   /// Two runs can draw the same random number. So a finding must stand against more of them.
   private static let countForProof = 4
 
+  private static let cacheAdvice = "switch its cache off, as -count=1 does for 'go test', or let --before remove it"
+
   private let plan: ExplorePlan
   private var records: [WorkChoice: [RunRecord]] = [:]
   private var firstRoundEnd = ContinuousClock.now
@@ -36,7 +38,7 @@ final class References {
     for work in chosen where !work.isMixed || plan.replay != nil || canConflict(work) {
       var run = try await firstReference(work, on: runner)
       let check = run.checks.dropFirst().prefix(1).first { !$0.end.isSuccess }
-      if let obstacle = obstacle(in: run, advice: "create its tables with --before") {
+      if let obstacle = obstacle(in: run, advice: "create its tables and buckets with --before") {
         guard work.isMixed || run.processes[0].end.isSuccess else { throw obstacle }
         skipped = skipped ?? obstacle
         // No judge sees this run, and the earlier requests have left the check to it.
@@ -93,18 +95,29 @@ final class References {
   }
 
   /// Adds at least one run. So what has changed with the clock since the first run is seen to vary.
-  func refresh(_ work: WorkChoice, on runner: CaseRunner) async throws {
-    guard let count = records[work]?.count else { return }
+  ///
+  /// - Parameter starts: so many must be seen to succeed in a row, before a case is blamed for the last one's failure.
+  func refresh(_ work: WorkChoice, starts: Int, on runner: CaseRunner) async throws {
+    guard let known = records[work]?.map(\.continued.processes.count).max(), let count = records[work]?.count else {
+      return
+    }
+    if starts > known { try await add(work, followUps: starts - 2, on: runner) }
     try await grow(work, to: max(count + 1, Self.countForProof), on: runner)
   }
 
   private func grow(_ work: WorkChoice, to count: Int, on runner: CaseRunner) async throws {
-    while records[work, default: []].count < count {
-      let run = try await reference(work, on: runner)
-      if let obstacle = obstacle(in: run, advice: "let --before remove the files of earlier runs") { throw obstacle }
-      records[work, default: []].append(run)
-    }
+    while records[work, default: []].count < count { try await add(work, followUps: 0, on: runner) }
     baselines[work] = Baseline(records[work, default: []], ignoring: plan.ignored)
+  }
+
+  private func add(_ work: WorkChoice, followUps: Int, on runner: CaseRunner) async throws {
+    let run = try await reference(work, on: runner, followUps: followUps)
+    if run.attempts.isEmpty, run.processes[0].end.isSuccess {
+      let reason = "only the first run of the command made calls, so it remembers its result; \(Self.cacheAdvice)"
+      throw Obstacle(reason: reason, output: run.firstProcess.output)
+    }
+    if let obstacle = obstacle(in: run, advice: "let --before remove the files of earlier runs") { throw obstacle }
+    records[work, default: []].append(run)
   }
 
   /// Nil if the clock cannot be shifted, or if the program acts otherwise on that day.
@@ -123,9 +136,12 @@ final class References {
     return writes[0] == writes[1] ? run : nil
   }
 
-  private func reference(_ work: WorkChoice, on runner: CaseRunner, clockShift: Double = 0) async throws -> RunRecord {
-    let run = try await runner.reference(work, after: records[work]?.first, clockShift: clockShift)
-    starts += run.processes.count
+  private func reference(_ work: WorkChoice, on runner: CaseRunner, clockShift: Double = 0, followUps: Int = 0)
+    async throws -> RunRecord
+  {
+    let run = try await runner.reference(
+      work, after: records[work]?.first, clockShift: clockShift, followUps: followUps)
+    starts += run.continued.processes.count
     guard run.unmocked.isEmpty else { throw Obstacle(reason: Mocks.advice(for: run.unmocked)) }
     return run
   }
@@ -142,6 +158,8 @@ final class References {
       reason = "the command \(end.text) without any failure; if need be, \(advice)"
     } else if plan.isTrigger, !run.hasDeliveries {
       reason = "the stream has no record for the handler; let --before change some items of its table"
+    } else if run.attempts.isEmpty, run.output.contains("(cached)") {
+      reason = "the command made no call, and printed a cached result; \(Self.cacheAdvice)"
     } else if !run.attempts.contains(where: { $0.error == nil || plan.service != nil && $0.hasFailedCondition }) {
       reason =
         "the command read and wrote no item; its client must use AWS_ENDPOINT_URL or --port, and if need be, \(advice)"

@@ -14,9 +14,10 @@ struct ExploreCommand: AsyncParsableCommand {
       The command runs many times on a temporary cluster, so it must not touch anything real. It gets the endpoint and \
       dummy credentials in its environment. Each case starts with only the tables of --tables, runs --before, and \
       lets one or two calls fail. The data must then be as after a run without failures. A command that was killed or \
-      reported an error is started again first.
+      reported an error is started again first. After each case the command runs once more, and must still succeed. \
+      Calls to S3 go to moto_server, which Gantry starts if it is installed.
       Failures: \(kindNames).
-      Exit status: 0 if nothing was found, 99 if something was or if nothing could be tried, 1 if it could not run.
+      Exit status: 0 if all held, 99 if something was found or could not be judged, 1 if it could not run.
       Examples:
         gantry explore -- python checkout.py
         gantry explore --tables template.yaml --items stock=stock.csv -- python checkout.py
@@ -38,8 +39,10 @@ struct ExploreCommand: AsyncParsableCommand {
   @OptionGroup var worker: WorkerOptions
   @Option(help: ArgumentHelp("1: single failures. 2: then pairs.", valueName: "number")) var depth = 2
   @Option(help: ArgumentHelp("Try only these failures.", valueName: "kind,…")) var failures: String?
+  @Option(help: ArgumentHelp("Try all failures but these.", valueName: "kind,…")) var without: String?
   @Option(
-    help: ArgumentHelp("The delay of a late answer. Exceed your client's time-out. (default: 2s)", valueName: "time"))
+    help: ArgumentHelp(
+      "The delay of a late answer or request. Exceed your client's time-out. (default: 2s)", valueName: "time"))
   var late: String?
   @Flag(help: "Stop at the first finding.") var first = false
   @Option(help: ArgumentHelp("Run only this case of a report.", valueName: "case")) var replay: String?
@@ -118,12 +121,13 @@ struct ExploreCommand: AsyncParsableCommand {
     plan.replay = try replay.map {
       try required(FailureCase($0), "--replay takes a case such as lost-answer@PutItem.1.")
     }
-    if let failures {
-      let chosen = try failures.split { $0 == "," || $0 == " " }.map {
+    func kinds(_ list: String) throws -> [FailureKind] {
+      try list.split { $0 == "," || $0 == " " }.map {
         try required(FailureKind(rawValue: String($0)), "'\($0)' is no failure; choose among \(Self.kindNames).")
       }
-      plan.kinds = plan.kinds.filter(chosen.contains)
     }
+    if let failures { plan.kinds = try plan.kinds.filter(kinds(failures).contains) }
+    if let without { try plan.kinds.removeAll(where: kinds(without).contains) }
     let repeated = [("--before", before), ("--afterwards", afterwards), ("--late", late), ("--accept", accept)]
     for case (let option, let value?) in repeated { plan.replayOptions += [option, value] }
     plan.replayOptions += starting.words

@@ -9,7 +9,7 @@ struct RunningOptions: ParsableArguments {
 
   @Option(help: ArgumentHelp("Begin no case after this time. (default: try every single failure)", valueName: "time"))
   var budget: String?
-  @Flag(help: "Fail every call of a loop too. Exit with 99 if a single failure is left untried or cannot happen.")
+  @Flag(help: "Try each failure at every call of a loop too.")
   var requireAll = false
   @Option(help: ArgumentHelp("Run so many cases side by side. They must share no file or port.", valueName: "number"))
   var jobs = 1

@@ -3,6 +3,7 @@ internal import CallAnalysis
 /// Chooses the cases to try. Pure.
 struct CaseList {
   let kinds: [FailureKind]
+  var locks: [Lock] = []
   var triesEveryCall = false
 
   /// Each case runs a whole loop, so the time for all of its calls grows with the square of their number.
@@ -17,7 +18,7 @@ struct CaseList {
       if kind.closesShard, Self.hasBacklog(reference) {
         ranked.append((0, FailureCase(steps: [.init(kind: kind, call: .firstListing)])))
       }
-      let fitting = Self.calls(for: kind, in: reference).filter {
+      let fitting = calls(for: kind, in: reference).filter {
         $0.process == 0 || kind == .staleRead || kind == .expired
       }
       for (rank, attempt) in sample(fitting) where triesEveryCall || rank == 0 || !kind.isTriedOnce {
@@ -37,7 +38,7 @@ struct CaseList {
     guard run.failures.steps.allSatisfy({ $0.kind.follows || $0.kind == .shortPage }) else { return [] }
     let later = Set(run.attempts.drop { $0.failure == nil }.dropFirst().filter { !$0.isRetry }.map(\.call))
     return kinds.filter(\.follows).flatMap { kind in
-      sample(Self.calls(for: kind, in: run).filter { later.contains($0.call) }).filter { $0.rank == 0 }.map {
+      sample(calls(for: kind, in: run).filter { later.contains($0.call) }).filter { $0.rank == 0 }.map {
         let step = FailureCase.Step(kind: kind, call: $0.attempt.call)
         return (!known.contains($0.attempt.group), FailureCase(steps: run.failures.steps + [step]))
       }
@@ -61,16 +62,20 @@ struct CaseList {
     return chosen.sorted { $0.element < $1.element }.map { ($0.offset, attempts[$0.element]) }
   }
 
-  private static func calls(for kind: FailureKind, in run: RunRecord) -> [Attempt] {
+  private func calls(for kind: FailureKind, in run: RunRecord) -> [Attempt] {
     sensitiveCalls(for: kind, in: run).filter { !$0.spared.contains(kind) }
   }
 
   /// The calls at which the failure can make a difference.
-  private static func sensitiveCalls(for kind: FailureKind, in run: RunRecord) -> [Attempt] {
+  private func sensitiveCalls(for kind: FailureKind, in run: RunRecord) -> [Attempt] {
     if kind.cutsPage { return FittingCalls(run: run).pages(for: kind) }
     if kind == .expired { return FittingCalls(run: run).expiringItems }
     if kind == .laggingRead { return FittingCalls(run: run).laggingReads }
     if kind == .overtaken { return FittingCalls(run: run).contestedWrites }
+    if kind == .lateRequest { return FittingCalls(run: run).supersededWrites }
+    if kind == .stalled {
+      return run.attempts.filter { attempt in locks.contains { $0.guardedCalls.contains(attempt.call) } }
+    }
     var items: Set<ItemName> = []
     var tables: Set<String> = []
     var hasRead = false
@@ -91,7 +96,10 @@ struct CaseList {
       case .partialBatch: return isBatch && attempt.items.count > 1
       case .slowBatch: return isBatch && attempt.items.count > 2
       case .cancelled: return attempt.call.operation.contains("Transact")
-      case .shortPage, .emptyPage, .expired, .laggingRead, .overtaken, .redelivered, .interrupted: return false
+      case .inProgress: return attempt.hasWritten && attempt.hasRequestToken
+      case .shortPage, .emptyPage, .expired, .laggingRead, .overtaken, .redelivered, .interrupted, .stalled,
+        .lateRequest:
+        return false
       case .conflict: return attempt.kind == .write && !isBatch || attempt.call.operation == "TransactGetItems"
       case .newShard, .split: return attempt.hasRecords && !run.failures.closesShard && !run.failures.has(.shortPage)
       case .staleRead:

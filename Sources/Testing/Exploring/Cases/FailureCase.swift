@@ -19,10 +19,17 @@ package enum FailureKind: String, Sendable, CaseIterable {
   case laggingRead = "lagging-read"
   case slowBatch = "slow-batch"
   case cancelled
+  case inProgress = "in-progress"
+  case stalled
   case lateAnswer = "late-answer"
+  case lateRequest = "late-request"
 
   /// The call takes effect, and the application may not learn that.
   var hidesEffect: Bool { [.lostAnswer, .unknownOutcome, .lateAnswer].contains(self) }
+
+  var startsSecondCopy: Bool { self == .interleaved || self == .stalled }
+
+  var isLate: Bool { self == .lateAnswer || self == .lateRequest }
 
   var repeatsBatch: Bool { self == .redelivered || self == .interrupted }
 
@@ -39,16 +46,18 @@ package enum FailureKind: String, Sendable, CaseIterable {
     case .laggingRead: .staleRead
     case .slowBatch: .partialBatch
     case .cancelled: .throttled
+    case .inProgress: .unknownOutcome
+    case .stalled: .interleaved
     default: self
     }
   }
 
   /// Only at the first of similar calls, because it takes long or tells nothing new at the others.
-  var isTriedOnce: Bool { [.lateAnswer, .overtaken, .emptyPage, .slowBatch, .cancelled].contains(self) }
+  var isTriedOnce: Bool { isLate || [.overtaken, .emptyPage, .slowBatch, .cancelled, .stalled].contains(self) }
 
   /// Whether it is tried as the second failure of a pair.
   var follows: Bool {
-    self == recorded && !cutsPage && !hasCounterparts && ![.interleaved, .lateAnswer].contains(self)
+    self == recorded && !cutsPage && !hasCounterparts && !startsSecondCopy && !isLate
   }
 
   /// Completes a sentence about a call.
@@ -73,7 +82,10 @@ package enum FailureKind: String, Sendable, CaseIterable {
     case .laggingRead: "sees all writes but the last"
     case .slowBatch: "processes only one item, and so do the next batches with the rest"
     case .cancelled: "is cancelled because one of its items is throttled"
+    case .inProgress: "takes effect, but its answer is lost, and its retries find it still in progress"
+    case .stalled: "waits beyond the lease while a second copy of the command runs"
     case .lateAnswer: "takes effect, but its answer is late"
+    case .lateRequest: "is delayed, and takes effect last if the client stops waiting for it"
     }
   }
 }
@@ -125,7 +137,10 @@ package struct FailureCase: Hashable, Sendable, CustomStringConvertible {
   }
 
   /// Whether the command's work is asked for two times.
-  var hasTwoCopies: Bool { runsTwice || has(.interleaved) }
+  var hasTwoCopies: Bool { runsTwice || hasSecondCopy }
+
+  /// Two pieces of work run at once.
+  var hasSecondCopy: Bool { steps.contains(where: \.kind.startsSecondCopy) }
 
   var closesShard: Bool { steps.contains(where: \.kind.closesShard) }
 
@@ -152,6 +167,6 @@ extension FailureCase {
     }
     guard !hasCounterparts || steps.count == 1 else { return nil }
     guard !work.isMixed || has(.interleaved) else { return nil }
-    guard !steps.isEmpty || work.isRequest, !has(.interleaved) || steps.count == 1 && !runsTwice else { return nil }
+    guard !steps.isEmpty || work.isRequest, !hasSecondCopy || steps.count == 1 && !runsTwice else { return nil }
   }
 }

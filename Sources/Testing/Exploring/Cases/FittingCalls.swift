@@ -4,7 +4,7 @@ internal import CallAnalysis
 struct FittingCalls {
   let run: RunRecord
 
-  /// A caller with a `Limit` may want no more than one page. It gets short ones only if it is seen to go on.
+  /// A caller whose `Limit` is filled may want no more than that. It gets short pages only if it is seen to go on.
   func pages(for kind: FailureKind) -> [Attempt] {
     let continued = run.continuedPages.map { run.attempts[$0] }
     let paging = Set(continued.map(\.group))
@@ -16,7 +16,8 @@ struct FittingCalls {
         return false
       }
       if kind == .emptyPage { return !isStream || polling.contains(attempt.group) }
-      return page.limit == nil && !isStream || paging.contains(attempt.group)
+      let wantsAll = !isStream && page.scanned < page.limit ?? .max
+      return wantsAll || paging.contains(attempt.group)
     }
   }
 
@@ -24,6 +25,14 @@ struct FittingCalls {
   var expiringItems: [Attempt] {
     let written = Set(run.firstProcess.changes.map(\.item.table))
     return run.attempts.filter { $0.expiry != nil && ($0.process == 0 || !written.isDisjoint(with: $0.tables)) }
+  }
+
+  /// Writes whose item the same start changes again.
+  var supersededWrites: [Attempt] {
+    let attempts = run.attempts(of: 0)
+    let changes = Self.places(Array(attempts.indices)) { attempts[$0].changes.map(\.item) }
+    return attempts.indices.filter { place in attempts[place].changes.contains { changes[$0.item]?.last != place } }
+      .map { attempts[$0] }
   }
 
   /// Reads of what the last write has changed, if that was not its first change.

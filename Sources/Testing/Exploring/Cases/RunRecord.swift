@@ -40,7 +40,7 @@ struct Attempt: Sendable {
   var condition = ""
   /// The attributes that its conditions ask to equal a value.
   var pinned: Set<String> = []
-  var readsIndex = false
+  var hasRequestToken = false
   /// Of each part, without values.
   var expressions: [String] = []
   /// The file and line that made the call, if the client tells.
@@ -78,6 +78,9 @@ struct Attempt: Sendable {
   var isConditional: Bool { !condition.isEmpty }
   var hasFailedCondition: Bool { error == Self.failedCondition }
   var hasWritten: Bool { kind == .write && error == nil }
+  /// Of items and of objects.
+  var allChanges: [VersionChange] { changes + (mocked?.changes ?? []) }
+  var allItems: [ItemName] { items + (mocked?.objects ?? []) }
 
   func covers(_ item: ItemName) -> Bool { items.isEmpty ? tables.contains(item.table) : items.contains(item) }
   func hasSeen(_ item: ItemName) -> Bool { (showsItem || kind == .read && error == nil) && covers(item) }
@@ -102,6 +105,8 @@ struct CommandResult: Sendable {
   var secondsPassed = 0.0
   /// That time was all of `--lease`, and not just a short wait.
   var hasWaitedOutLease = false
+  /// Gantry has removed a lock before it started.
+  var followsUnlocking = false
 }
 
 /// Everything that happened in one case.
@@ -110,6 +115,13 @@ struct RunRecord: Sendable {
   /// In the order in which they took effect.
   var attempts: [Attempt] = []
   var processes: [CommandResult] = []
+  /// The starts without failures that show whether the work still succeeds, and their calls.
+  var followUps: [CommandResult] = []
+  var followUpAttempts: [Attempt] = []
+  /// What was stored after each start or pair of copies, follow-ups included. Empty unless S3 is used.
+  var remains: [Remains] = []
+  /// Time had to pass for its failure, and could not.
+  var hasLackedTime = false
   /// The runs of `afterwards`.
   var checks: [CommandResult] = []
   /// How many starts exited with 0 while the child of a closed shard was unread.
@@ -131,11 +143,24 @@ struct RunRecord: Sendable {
   var hasDeliveries: Bool { lastDelivery != nil }
   var struck: [Attempt] { attempts.filter { $0.failure != nil && !$0.isRetry } }
   var changes: [VersionChange] { attempts.flatMap(\.changes) }
+  /// Negative if it has deleted more than it has created.
+  var addedItems: Int { changes.count { $0.old == nil } - changes.count { $0.new == nil } }
 
   func attempts(of process: Int) -> [Attempt] { attempts.filter { $0.process == process } }
 
   /// The part before the command started a second time.
-  var firstProcess: RunRecord {
-    RunRecord(failures: failures, attempts: attempts.filter { $0.process == 0 }, processes: Array(processes.prefix(1)))
+  var firstProcess: RunRecord { starts(1) }
+
+  func starts(_ count: Int) -> RunRecord {
+    RunRecord(
+      failures: failures, attempts: attempts.filter { $0.process < count }, processes: Array(processes.prefix(count)))
+  }
+
+  /// With the follow-ups as further starts.
+  var continued: RunRecord {
+    var whole = self
+    whole.attempts += exchange(&whole.followUpAttempts, with: [])
+    whole.processes += exchange(&whole.followUps, with: [])
+    return whole
   }
 }

@@ -2,7 +2,7 @@ internal import Bytes
 internal import Client
 internal import Items
 
-/// Something that a call did in another service: a charge, a message, a stored object.
+/// Something that a call did in another service: a charge or a message. Objects in S3 are ``StoredObjects``.
 struct Effect: Sendable {
   /// What the service does if the call comes again.
   enum Repetition {
@@ -35,7 +35,7 @@ struct Effect: Sendable {
     let action = call.action
     if messageVerbs.contains(where: { action.hasPrefix($0) }) { return messages(of: call) }
     // A message that is not acknowledged only comes again.
-    if call.service == "sqs" { return [] }
+    if call.service == "sqs" || ObjectCall(call) != nil { return [] }
     let path = call.service == "s3" ? call.path : call.request.path
     var effect = Effect(
       target: "\(call.service) \(action) \(call.target)", content: "\(path) \(text(call.request.body))")
@@ -76,7 +76,8 @@ struct Effect: Sendable {
     }?.value.compact
   }
 
-  private static func text(_ bytes: [UInt8]) -> String {
+  /// Long or binary content is known by its digest.
+  static func text(_ bytes: [UInt8]) -> String {
     (bytes.count <= contentBytesMax ? String(validating: bytes, as: UTF8.self) : nil) ?? Hash64.hash(bytes).digits(16)
   }
 }

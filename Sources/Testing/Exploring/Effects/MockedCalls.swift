@@ -9,16 +9,45 @@ actor MockedCalls {
   private let mocks: Mocks
   private let http: HTTPClient
   private let cluster: Endpoint
+  private let ownS3: OwnS3Mock?
+  private(set) var objects = StoredObjects()
+  /// The writes to S3 since ``beginJournal()``.
+  private var journal: [ServiceCall]?
   /// For each message that SQS has handed out, by its receipt handle: the call that makes it visible again.
   private var received: [String: ServiceCall] = [:]
   /// The mocks that the program has called. `before` and `afterwards` do not count.
   private(set) var called: Set<String> = []
   private(set) var startCalls = StartCalls()
 
-  init(_ mocks: Mocks, _ http: HTTPClient, cluster: Endpoint) {
-    self.mocks = mocks
+  init(_ mocks: Mocks, _ http: HTTPClient, cluster: Endpoint) throws {
+    let ownS3 = mocks.mock(for: StoredObjects.service) == nil ? try OwnS3Mock(http) : nil
+    self.mocks = ownS3.map { mocks.adding(s3: $0.endpoint) } ?? mocks
+    self.ownS3 = ownS3
     self.http = http
     self.cluster = cluster
+  }
+
+  /// For a new case. Only Gantry's own mock is emptied.
+  func reset() async throws {
+    objects = StoredObjects()
+    try await ownS3?.empty()
+  }
+
+  func stop() async { await ownS3?.stop() }
+
+  func beginJournal() { journal = [] }
+
+  func endJournal() -> [ServiceCall] { journal.take() ?? [] }
+
+  func repeatChanges(of calls: [ServiceCall]) async throws {
+    for call in calls { try await sendUncounted(call, from: "") }
+  }
+
+  @discardableResult private func sendUncounted(_ call: ServiceCall, from host: String) async throws -> HTTPResponse {
+    if call.service == StoredObjects.service, call.kind == .write { journal?.append(call) }
+    let answer = try await send(call, from: host)
+    if answer.status < 300, let stored = ObjectCall(call) { objects.apply(stored) }
+    return answer
   }
 
   /// The call with an operation such as `sqs:SendMessage`, and with its service in place of a table.
@@ -44,7 +73,7 @@ actor MockedCalls {
       called.insert(mock.name)
       startCalls.add(call)
     }
-    return try await send(call, from: sent.host)
+    return try await sendUncounted(call, from: sent.host)
   }
 
   func beginRound() { startCalls.beginRound() }
@@ -65,7 +94,11 @@ actor MockedCalls {
     attempt.noteSender(of: sent)
     attempt.expressions = [call.text.printable]
     attempt.mocked = MockedCall(isBatch: call.batch?.entries.count ?? 0 > 1)
-    attempt.failure = cue.failure.flatMap { attempt.mocked?.canMeet($0) == true ? $0 : nil }
+    let stored = ObjectCall(call)
+    attempt.mocked?.objects = (stored?.names ?? []).map(StoredObjects.item)
+    attempt.failure = cue.failure.flatMap { attempt.mocked?.canMeet($0) == true ? $0.recorded : nil }
+    let precondition = sent.request.header("if-match") ?? sent.request.header("if-none-match")
+    if stored != nil, precondition != nil { attempt.condition = "precondition" }
     let isRefused = attempt.failure == .throttled || attempt.failure == .unknownOutcome && cue.isRetry
     var answer: HTTPResponse
     if isRefused {
@@ -81,7 +114,10 @@ actor MockedCalls {
     }
     // After 307 and 308, the client sends the same request elsewhere.
     if answer.status >= 307 { attempt.error = "status \(answer.status)" }
-    if attempt.hasWritten { attempt.mocked?.effects = effects(of: call) }
+    if attempt.hasWritten {
+      attempt.mocked?.effects = effects(of: call)
+      attempt.mocked?.changes = stored.map { objects.apply($0) } ?? []
+    }
     attempt.time = Double(EpochTime.nowMs) / 1_000
     if call.service == "sqs", answer.status == 200 { noteMessages(of: call, answer) }
     let isLost = !isRefused && [.lostAnswer, .unknownOutcome, .killed].contains(attempt.failure)
@@ -123,6 +159,7 @@ actor MockedCalls {
   private func send(_ call: ServiceCall, from host: String) async throws -> HTTPResponse {
     if call.isForCluster { return try await http.send(call.request, to: cluster, timeoutMs: 30_000) }
     guard let mock = call.mock else { return try await refusal(.noMock(call), of: call) }
+    if let ownS3, mock.endpoint == ownS3.endpoint { try await ownS3.awaitStart() }
     var answer: HTTPResponse
     do {
       answer = try await http.send(call.request, to: mock.endpoint, timeoutMs: 30_000)
@@ -154,8 +191,12 @@ actor MockedCalls {
 struct MockedCall: Sendable {
   var effects: [Effect] = []
   var isBatch = false
+  /// The objects in S3 that it names, and what it has made of them.
+  var objects: [ItemName] = []
+  var changes: [VersionChange] = []
 
   func canMeet(_ failure: FailureKind) -> Bool {
-    failure.hidesEffect || [.throttled, .killed, .interleaved].contains(failure) || failure == .partialBatch && isBatch
+    if failure == .partialBatch { return isBatch }
+    return failure.hidesEffect || failure.startsSecondCopy || [.throttled, .killed].contains(failure)
   }
 }

@@ -3,7 +3,7 @@ internal import OS
 
 /// The servers that stand in for other services. Gantry sends a call to no other address.
 package struct Mocks: Sendable {
-  struct Mock {
+  struct Mock: Sendable {
     /// An AWS service as signatures name it, `aws` for all of them, or the variable of an HTTP service.
     var name: String
     var endpoint: Endpoint
@@ -65,6 +65,12 @@ package struct Mocks: Sendable {
     all.first { $0.name == service } ?? all.first { $0.name == "aws" && service == service.lowercased() }
   }
 
+  func adding(s3 endpoint: Endpoint) -> Mocks {
+    var mocks = self
+    mocks.all.append(Mock(name: StoredObjects.service, endpoint: endpoint, path: "", isOptional: true))
+    return mocks
+  }
+
   func mayRepeat(_ service: String, path: String) -> Bool {
     repeatable.contains { "\(service)\(path)/".hasPrefix($0.hasSuffix("/") ? $0 : $0 + "/") }
   }
@@ -83,8 +89,12 @@ package struct Mocks: Sendable {
   }
 
   static func advice(for services: Set<String>) -> String {
-    let options = services.sorted().map {
-      $0 == ServiceCall.unknownService ? "keep the path of each --mock variable" : "add --mock \($0)=URL"
+    let options = services.sorted().map { service in
+      switch service {
+      case ServiceCall.unknownService: "keep the path of each --mock variable"
+      case StoredObjects.service: OwnS3Mock.advice
+      default: "add --mock \(service)=URL"
+      }
     }
     return "calls to \(services.sorted().joined(separator: ", ")) have no mock; \(options.joined(separator: ", "))"
   }

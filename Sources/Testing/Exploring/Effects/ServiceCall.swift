@@ -3,7 +3,7 @@ internal import Client
 internal import Items
 
 /// A request for another service than DynamoDB: whom it calls, and what it asks. Pure.
-struct ServiceCall {
+struct ServiceCall: Sendable {
   static let unknownService = "HTTP"
   /// The cluster answers these if they have no mock.
   private static let builtIn = ["sts", "monitoring", "application-autoscaling"]

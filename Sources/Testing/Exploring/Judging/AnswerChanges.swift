@@ -7,6 +7,8 @@ struct AnswerChanges {
   let added: [AnswerLine]
   /// Lines that show an item more often than usual.
   private(set) var repeated: [AnswerLine] = []
+  /// The calls returned items that they usually do not, and the answer has grown by rows or words.
+  private(set) var showsFurtherItems = false
   /// All that has changed may be a duration, but no retry explains it. A small share or price looks the same.
   private(set) var mayBeDurations = false
 
@@ -40,6 +42,10 @@ struct AnswerChanges {
         let gained = pair.found?.words.removing(pair.usual.words) ?? []
         return gained.contains { marks.contains($0.hashValue) && pair.usual.words.contains($0) } ? pair.found : nil
       }
+    let itemCounts = [attempts, usualAttempts].map { $0.compactMap(\.page?.count).reduce(0, +) }
+    let hasFurtherRows = added.contains { line in usual.lines.contains { $0.lengths.contains(line.words.count) } }
+    let hasLongerLine = changed.contains { $0.found?.words.count ?? 0 > $0.usual.lengths.upperBound }
+    showsFurtherItems = itemCounts[0] > itemCounts[1] && (hasFurtherRows || hasLongerLine)
   }
 
   var extraAttempts: Int { attempts.count - usualAttempts.count }

@@ -7,9 +7,11 @@ struct AnswerJudge {
   let baseline: Baseline
   let run: RunRecord
 
+  private static let oldAnswerExcuse = " That is right if its caller may see old data."
+
   var flaw: Flaw? {
     if let disagreement { return disagreement }
-    if run.failures.has(.interleaved) { return mistakeInCode }
+    if run.failures.hasSecondCopy { return mistakeInCode }
     guard let cause = run.struck.last else { return nil }
     if let own = run.ownConflicts.first, !own.hasLooked { return refusal(at: own.place, own.item) }
     guard run.processes[cause.process].end.isSuccess else { return crash(of: cause.process) }
@@ -19,8 +21,7 @@ struct AnswerJudge {
 
   /// For cases in which a command may rightly give up although all its calls have succeeded, as at a lock that is taken.
   var mistakeInCode: Flaw? {
-    let flaws = run.processes.filter { !$0.end.isSuccess }.compactMap(languageError)
-    return flaws.first(where: \.isProven) ?? flaws.first
+    run.processes.filter { !$0.end.isSuccess }.compactMap(languageError).mostTelling
   }
 
   /// Two runs in a row answer with the same stored id, as a get-or-create does. So two copies must agree too.
@@ -104,13 +105,25 @@ struct AnswerJudge {
     let haveAllSucceeded = outcomes.allSatisfy { $0.isAnswered || isExpected($0) }
     let result = run.processes[process]
     // A command may limit its time and its retries.
-    if haveAllSucceeded, !run.failures.has(.slowBatch), !run.failures.has(.lateAnswer) {
-      return Flaw(.crashed, "All calls succeeded, but the command \(result.end.text).")
+    let wasSlowed = run.failures.steps.contains { $0.kind == .slowBatch || $0.kind.isLate }
+    if haveAllSucceeded, !wasSlowed {
+      let detail = "All calls succeeded, but the command \(result.end.text)."
+      guard reportsOldData(process) else { return Flaw(.crashed, detail) }
+      return Flaw(.wrongAnswer, isProven: false, detail + Self.oldAnswerExcuse)
     }
     var flaw = languageError(in: result)
     if haveAllSucceeded, run.failures.has(.slowBatch) { flaw?.isProven = true }
     return flaw
   }
+
+  /// Work that only reads has said that it found nothing, which is no more than an old answer.
+  private func reportsOldData(_ process: Int) -> Bool {
+    let result = run.processes[process]
+    let isOwnFault = languageError(in: result) != nil || result.status ?? 0 >= 500
+    return hasReadOldData && !isOwnFault && !baseline.record.attempts(of: process).contains(where: \.hasWritten)
+  }
+
+  private var hasReadOldData: Bool { run.struck.contains { $0.failure == .staleRead } }
 
   private func languageError(in result: CommandResult) -> Flaw? {
     guard let error = LanguageError(in: result.output, usual: baseline.record.output) else { return nil }
@@ -129,6 +142,8 @@ struct AnswerJudge {
     var flaw: Flaw?
     if isPartial, !changes.repeated.isEmpty {
       flaw = Flaw(.wrongAnswer, "All calls succeeded, but the answer holds an item more often than usual.")
+    } else if isPartial, changes.showsFurtherItems {
+      flaw = Flaw(.wrongAnswer, "All calls succeeded, but the answer holds items that it usually does not.")
     } else if !changes.changed.isEmpty, !quotesError(of: cause, answer) {
       flaw = changedAnswer(after: cause, changes)
       if changes.mayBeDurations {
@@ -143,10 +158,9 @@ struct AnswerJudge {
 
   private func changedAnswer(after cause: Attempt, _ changes: AnswerChanges) -> Flaw? {
     if cause.isAnswered {
-      // No read of a global index can be consistent.
-      let cannotKnow = cause.failure == .staleRead && cause.readsIndex
-      let isProven = (changes.hasLostWords || changes.extraAttempts <= 0) && !cannotKnow
-      return Flaw(.wrongAnswer, isProven: isProven, "All calls succeeded, but the answer is not the usual one.")
+      let detail = "All calls succeeded, but the answer is not the usual one."
+      if hasReadOldData { return Flaw(.wrongAnswer, isProven: false, detail + Self.oldAnswerExcuse) }
+      return Flaw(.wrongAnswer, isProven: changes.hasLostWords || changes.extraAttempts <= 0, detail)
     }
     let successes = [run, baseline.record].map { run in
       run.attempts(of: cause.process).filter { $0.group == cause.group && $0.isAnswered }

@@ -6,9 +6,11 @@ struct CaseFindings {
   let baseline: Baseline
   let run: RunRecord
   let plan: ExplorePlan
+  /// For two different requests.
+  var otherOrder: Baseline?
 
   var all: [ExploreFinding] {
-    let judge = RunJudge(baseline: baseline, run: run)
+    let judge = RunJudge(baseline: baseline, run: run, otherOrder: otherOrder)
     let judged = judge.flaws.map { ExploreFinding($0, in: run, baseline, plan) }
     let accepted = judged.filter { $0.reason != nil }
     let damage = judged.filter { $0.counts && $0.kind != .checkFailed }

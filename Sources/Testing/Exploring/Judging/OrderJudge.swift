@@ -7,6 +7,7 @@ internal import OS
 struct OrderJudge {
   /// The two requests one after the other.
   let baseline: Baseline
+  let otherOrder: Baseline?
   let run: RunRecord
 
   var flaw: Flaw? {
@@ -27,9 +28,23 @@ struct OrderJudge {
       let detail = "Both requests did their work. One after the other, only one of them does."
       return Flaw(.lostUpdate, detail, all, on: outdated.first?.item)
     }
-    return all.isEmpty
-      ? Flaw(.wrongAnswer, isProven: false, "The responses fit neither order of the two requests.")
-      : Flaw(.wrongResult, isProven: false, "The data fits neither order of the two requests.", all)
+    if all.isEmpty {
+      return Flaw(.wrongAnswer, isProven: false, "The responses fit neither order of the two requests.")
+    }
+    let certain = againstBothOrders(all)
+    guard certain.isEmpty else {
+      let isLoss = certain.contains { $0.found < $0.expected }
+      let detail = "Both requests reported success. Either order of them leaves data that this run does not."
+      return Flaw(isLoss ? .lostUpdate : .wrongResult, detail, certain)
+    }
+    return Flaw(.wrongResult, isProven: false, "The data is a mix of the two orders of the requests.", all)
+  }
+
+  /// The deviations from what both orders agree on.
+  private func againstBothOrders(_ all: [Deviation]) -> [Deviation] {
+    guard let otherOrder else { return [] }
+    let others = otherOrder.deviations(of: run, from: otherOrder.twice)
+    return all.filter { own in others.contains { $0.measure == own.measure && $0.expected == own.expected } }
   }
 
   /// The run's process for the request that has this place in the serial order.

@@ -20,23 +20,28 @@ struct PageJudge {
     }
     if flaw.kind != .checkFailed { flaw.kind = .pageNotContinued }
     flaw.detail = "The command did not ask for the next page. " + flaw.detail
-    if last.call.operation == "Scan", hasDroppedKey(flaw) { return flaw }
     let usual = baseline.record
-    if page.limit != nil, !usual.continuedPages.contains(where: { usual.attempts[$0].group == last.group }) {
+    let isSeenToGoOn = usual.continuedPages.contains { usual.attempts[$0].group == last.group }
+    if page.limit != nil, !isSeenToGoOn, mayHandOnKey {
       flaw.isProven = false
       flaw.detail += " The call has a Limit, so that is right if the caller gets the key of the next page."
     }
     return flaw
   }
 
-  /// Work is missing, and neither the tables nor the answer hold anything new that could be the next page's key.
-  private func hasDroppedKey(_ flaw: Flaw) -> Bool {
-    guard !flaw.deviations.isEmpty, run.changes.isEmpty, run.attempts.allSatisfy({ $0.mocked == nil }),
-      let usual = baseline.answers[0]
-    else { return false }
+  /// The tables, a mock or the answer have got something new, which could be the next page's key.
+  private var mayHandOnKey: Bool {
+    guard run.attempts.allSatisfy({ $0.mocked == nil }), let usual = baseline.answers[0] else { return true }
+    let stored = baseline.deviations(of: run, from: baseline.once).filter { $0.isNew && $0.measure.form != .sum }
     let difference = usual.difference(to: run.processes[0].answer ?? "")
-    let gained = difference.changed.flatMap { $0.found?.words.removing($0.usual.words) ?? [] }
-    return difference.added.isEmpty && gained.allSatisfy { $0.filter(\.isNumber) == "0" }
+    return !stored.isEmpty || !difference.added.isEmpty || difference.changed.contains(where: Self.tellsMore)
+  }
+
+  /// A count that has taken the place of another is nothing new.
+  private static func tellsMore(_ pair: UsualAnswer.Pair) -> Bool {
+    guard let found = pair.found else { return false }
+    let gained = found.words.removing(pair.usual.words).map(\.withoutDigits)
+    return !gained.removing(pair.usual.words.removing(found.words).map(\.withoutDigits)).isEmpty
   }
 
   /// The last one that the command has read of the result that was cut.

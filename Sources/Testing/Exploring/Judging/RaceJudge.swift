@@ -20,7 +20,7 @@ struct RaceJudge {
     if !all.isEmpty, !baseline.deviations(of: run, from: baseline.once).isEmpty {
       found.append(Flaw(.wrongResult, isProven: false, "The result depends on how the copies take turns.", all))
     }
-    return found.first(where: \.isProven) ?? found.first
+    return found.mostTelling
   }
 
   /// A copy may report a conflict. It should then leave all of its work, or none.

@@ -5,9 +5,29 @@ internal import OS
 struct RunJudge {
   let baseline: Baseline
   let run: RunRecord
+  /// For two different requests.
+  var otherOrder: Baseline?
 
   /// The most telling one comes first.
   var flaws: [Flaw] {
+    let own = beforeFollowUp
+    let lasting = FollowUpJudge(baseline: baseline, run: run).flaws
+    guard let first = lasting.first else { return own }
+    let independent = own.filter { !isUnfinishedWork($0) }
+    // The work may fail from now on because of that damage. A lock that stays is a mistake of its own.
+    let explains = independent.contains { $0.isProven && $0.kind != .checkFailed && $0.kind.severity <= .blockedWork }
+    if case .lockWithoutEnd = first.cause { return independent + lasting }
+    return explains ? independent : lasting + independent
+  }
+
+  /// It only says that a restart which is stuck has not done the rest.
+  private func isUnfinishedWork(_ flaw: Flaw) -> Bool {
+    guard !run.hasDeliveries, baseline.unbalancedAttribute(in: run) == nil else { return false }
+    let isRestartStuck = FollowUpJudge(baseline: baseline, run: run.starts(run.processes.count)).isStuck
+    return isRestartStuck && [.halfDone, .neverEnded, .skippedRecords, .failedOnOwnWrite].contains(flaw.kind)
+  }
+
+  private var beforeFollowUp: [Flaw] {
     if run.hasTimedOut { return [LockJudge(baseline: baseline, run: run).endlessWait] }
     if run.failures.hasCounterparts { return againstCounterparts }
     return againstUsualRun.map(PageJudge(baseline: baseline, run: run).adjusting)
@@ -25,7 +45,13 @@ struct RunJudge {
   }
 
   private var againstUsualRun: [Flaw] {
-    var found = [data.map(allowingGaps).map(shard.renaming), check].compactMap { $0 }
+    let data = (data ?? KeptValues(baseline: baseline, run: run).flaw).map(allowingGaps).map(shard.renaming)
+    var found = [data.map(namingDestruction)].compactMap { $0 }
+    if let objects = ObjectJudge(baseline: baseline, run: run)?.flaw {
+      // The item without its object is what makes the tables differ.
+      found = objects.kind == .missingObject && objects.isProven ? [objects] : found + [objects]
+    }
+    found += [check].compactMap { $0 }
     found += effects.flaws
     guard !found.contains(where: \.isProven) else { return found }
     var answer = AnswerJudge(baseline: baseline, run: run).flaw
@@ -43,25 +69,11 @@ struct RunJudge {
     return flaw
   }
 
-  /// Whether the data was compared, or has passed the user's check.
-  var hasJudgedData: Bool {
-    guard Counterparts.areWhole(in: run) else { return false }
-    guard !run.hasTimedOut, run.unmocked.isEmpty, !isUnfinishedTest else { return false }
-    return run.failures.has(.interleaved) || !shard.preventsComparison || run.checks.last?.end.isSuccess == true
-  }
-
-  /// A whole test gets no restart. After an error, only all of its work or none is known to be right.
-  private var isUnfinishedTest: Bool {
-    guard baseline.record.processes.count == 1, run.processes.count == 1, !run.hasSucceeded else { return false }
-    let writes = [run, baseline.record].map { Set($0.attempts.filter(\.hasWritten).map(\.call)) }
-    return !writes[0].isEmpty && (writes[0] != writes[1] || !baseline.deviations(of: run, from: baseline.once).isEmpty)
-  }
-
   /// Whether a further start could end better once time has passed.
   var mayAwaitLease: Bool {
     if effects.hasPostponed(in: run.processes.count - 1), effects.storedRuns == nil { return true }
     guard !run.failures.hasTwoCopies, !run.hasSucceeded, !run.changes.isEmpty else { return false }
-    if run.hasTimedOut { return LockJudge(baseline: baseline, run: run).hasMetLock }
+    if run.hasTimedOut { return LockJudge(baseline: baseline, run: run).hasMetLeftItem }
     return RestartJudge(baseline: baseline, run: run).isUnfinished || HandlerJudge(baseline: baseline, run: run).isStuck
   }
 
@@ -69,9 +81,12 @@ struct RunJudge {
   private var shard: ShardJudge { ShardJudge(baseline: baseline, run: run) }
 
   private var data: Flaw? {
-    if run.failures.work.isMixed { return OrderJudge(baseline: baseline, run: run).flaw }
+    if run.failures.work.isMixed { return OrderJudge(baseline: baseline, otherOrder: otherOrder, run: run).flaw }
     if let flaw = HandlerJudge(baseline: baseline, run: run).flaw { return flaw }
-    if run.failures.has(.interleaved) { return RaceJudge(baseline: baseline, run: run).flaw }
+    if run.failures.hasSecondCopy {
+      let flaws = [StallJudge(baseline: baseline, run: run)?.flaw, RaceJudge(baseline: baseline, run: run).flaw]
+      return flaws.compactMap { $0 }.mostTelling
+    }
     if let flaw = shard.unreadChild { return flaw }
     if shard.preventsComparison { return nil }
     let all = baseline.deviations(of: run, from: baseline.once)
@@ -92,6 +107,17 @@ struct RunJudge {
       return nil
     }
     return Flaw(.halfDone, "The command undid a change that it had not made.", reversed)
+  }
+
+  /// Fewer items are left than there were before, and than any runs without failures leave.
+  private func namingDestruction(_ flaw: Flaw) -> Flaw {
+    let isLostWork = flaw.kind == .halfDone || flaw.isProven && [.writeGivenUp, .failedOnOwnWrite].contains(flaw.kind)
+    let fewest = min(0, baseline.record.firstProcess.addedItems * run.processes.count, baseline.record.addedItems)
+    guard isLostWork, run.addedItems < fewest, flaw.deviations.contains(where: { $0.measure.form == .item }) else {
+      return flaw
+    }
+    let detail = "The command deleted an item, and what should take its place is not there."
+    return Flaw(.dataDestroyed, detail, flaw.deviations)
   }
 
   /// A skipped order number changes later items, but not how many there are.

@@ -14,11 +14,13 @@ struct Stalls {
 
   func callsForSecondRun(_ run: RunRecord, _ baseline: Baseline) -> Bool {
     guard !isProgramSlow else { return false }
-    guard run.hasTimedOut else {
-      return run.hasMetFailures && UnmetCase(run, usual: baseline.record)?.preventsJudging(run, baseline) == true
+    let whole = run.continued
+    guard run.hasTimedOut || whole.processes.last?.end == .timedOut else {
+      guard let unmet = UnmetCase(run, baseline), unmet.mayBeChance else { return false }
+      return run.hasMetFailures ? unmet.preventsJudging(run, baseline) : run.failures.steps.count == 1
     }
-    return run.attempts.count < ExploreLimits.attemptsMax && run.processes.last?.secondsPassed == 0
-      && !LockJudge(baseline: baseline, run: run).isWaiting
+    return whole.attempts.count < ExploreLimits.attemptsMax && whole.processes.last?.secondsPassed == 0
+      && !LockJudge(baseline: baseline, run: whole).isWaiting
   }
 
   mutating func note(secondRun run: RunRecord, _ baseline: Baseline) {

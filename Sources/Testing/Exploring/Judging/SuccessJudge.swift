@@ -27,15 +27,19 @@ struct SuccessJudge {
     let kind: FindingKind =
       switch (cause.failure, cause.kind) {
       case (.partialBatch, _): .unprocessedDropped
-      case (.lostAnswer, _) where run.attempts.contains { $0.isRetry && $0.hasWritten }: .failedOnOwnWrite
+      case (.lateRequest, _): .lostUpdate
+      case (.lostAnswer, _) where run.attempts.contains { $0.isRetry && $0.hasWritten }:
+        canSeeOwnWrite(cause) ? .failedOnOwnWrite : .wrongResult
       case (_, .write): .writeGivenUp
       case (_, .stream): .skippedRecords
       default: .wrongResult
       }
-    // A page is no failure that the command could record.
-    if baseline.unbalancedAttribute(in: run) == nil, !run.failures.steps.allSatisfy(\.kind.cutsPage) {
+    let canRecordFailure = !run.failures.steps.allSatisfy { $0.kind.cutsPage || $0.kind == .lateRequest }
+    if baseline.unbalancedAttribute(in: run) == nil, canRecordFailure {
       if all.allSatisfy({ $0.expected == 0 && $0.found > 0 }) {
-        return Flaw(kind, isProven: false, "The command did its work, but left something behind.", all)
+        var flaw = Flaw(kind, isProven: false, "The command did its work, but left something behind.", all)
+        flaw.cause = .leftover
+        return flaw
       }
       if all.contains(where: { $0.isNew && (cause.kind == .write || $0.measure.form == .item) }) {
         return Flaw(kind, isProven: false, "The command exited with 0. It may have recorded the failure.", all)
@@ -45,6 +49,11 @@ struct SuccessJudge {
       return Flaw(kind, isProven: false, "The command did not store an item that expires. A cache may do that.", all)
     }
     return Flaw(kind, "The command exited with 0 all the same.", all)
+  }
+
+  /// The call asks for the item, so the answer to its retry shows the first attempt's work.
+  private func canSeeOwnWrite(_ write: Attempt) -> Bool {
+    (run.attempts + baseline.record.attempts).contains { $0.call == write.call && $0.showsItem }
   }
 
   /// Only an item that expires is missing. The command looks for it first, and answers alike with it and without it.

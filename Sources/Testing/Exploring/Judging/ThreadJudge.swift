@@ -29,8 +29,7 @@ struct ThreadJudge {
   var flaw: Flaw? {
     guard held.hasWritten || run.hasSucceeded else { return nil }
     let found = held.items.filter(overtaker.covers).flatMap { [lostChange($0), secondClaim($0), forcedRace($0)] }
-    let flaws = (found + [extraItems]).compactMap { $0 }
-    return flaws.first(where: \.isProven) ?? flaws.first
+    return (found + [extraItems]).compactMap { $0 }.mostTelling
   }
 
   /// In turn, the threads reach a value that none of them wrote here. So it is not that the last writer wins.
@@ -97,9 +96,7 @@ struct ThreadJudge {
   }
 
   private var extraItems: Flaw? {
-    let counts = ([run] + run.counterparts).map { run in
-      run.changes.count { $0.old == nil } - run.changes.count { $0.new == nil }
-    }
+    let counts = ([run] + run.counterparts).map(\.addedItems)
     guard held.hasWritten, counts[1] == counts[2], counts[0] > counts[1] else { return nil }
     let detail = "Both threads did work that only one does if they take turns."
     return Flaw(.appliedTwice, detail, on: held.items.first)

@@ -17,6 +17,8 @@ actor ExploredService: ExploredProgram {
   private var server: ServerProcess?
   /// The calls of its start. They make its tables anew for each case.
   private var startCalls: [WaitingCall] = []
+  /// They make its buckets and objects anew.
+  private var startUploads: [ServiceCall] = []
   /// `before` creates tables, so the service may need it at its start. Otherwise `before` may need the service.
   private var startsAfterBefore = false
   private var startsFresh: Bool
@@ -56,7 +58,7 @@ actor ExploredService: ExploredProgram {
     // A failure may add any number of calls. And the call that waits may be a late one of the first request.
     await awaitPause(
       expecting: late == 0 || start.failures.steps.isEmpty ? late : .max,
-      whileCallWaits: start.failures.has(.interleaved) && (late == 0 || start.process > 0))
+      whileCallWaits: start.failures.hasSecondCopy && (late == 0 || start.process > 0))
     var result = CommandResult(end: .stopped, seconds: began.duration(to: .now) / .seconds(1))
     switch reply {
     case .success(let response):
@@ -128,17 +130,20 @@ actor ExploredService: ExploredProgram {
   private func reset() async throws {
     if startsFresh || !isRunning { await server?.kill() }
     memory = ClientMemory()
-    try await lane.tables.reset()
+    try await lane.empty()
     if startsAfterBefore { try await lane.runBefore() }
     if isRunning {
       try await lane.tables.repeatChanges(of: startCalls)
+      try await lane.mocks.repeatChanges(of: startUploads)
     } else {
+      await lane.mocks.beginJournal()
       await lane.tables.beginJournal()
       try await runningServer().awaitFirstAnswer()
       let mayCallMore = await lane.tables.journal?.count ?? 0 < startCalls.count
       // It may create its tables while it listens already.
       await awaitPause(expecting: usual.isEmpty || mayCallMore ? .max : 0)
       startCalls = await lane.tables.endJournal()
+      startUploads = await lane.mocks.endJournal()
     }
     if !startsAfterBefore { try await lane.runBefore() }
   }

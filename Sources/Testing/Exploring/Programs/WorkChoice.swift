@@ -12,7 +12,8 @@ struct WorkChoice: Hashable, Sendable {
   /// The first words of a case's name.
   var words: [String] { requests.map { "request.\($0)" } }
 
-  func request(of process: Int) -> Int { requests[isMixed ? process : 0] }
+  /// Follow-ups send the later of two requests, whichever of them began.
+  func request(of process: Int) -> Int { process < requests.count ? requests[process] : requests.max() ?? 0 }
 
   /// Turns Gantry's own sentences about a command into sentences about these requests.
   func worded(_ text: String) -> String {

@@ -15,17 +15,39 @@ struct CallFingerprint {
 
   func text(of site: FlawSite) -> String {
     guard let call = site.call else { return Self.digest([]) }
-    let similar = usual.filter { $0.group == call.group }
-    // A loop's items are one kind. After a scan, chance decides which of them a call has.
-    let scans = usual.contains { $0.call.operation == "Scan" } && similar.count > 1
-    let isLoop = scans || similar.count > Self.distinctCallsMax || call.call.operation.hasPrefix("Batch")
-    let own = shape(of: call, isLoop: isLoop)
+    let own = shape(of: call, isLoop: isLoop(call))
     // A new call just like an accepted one must show too.
-    let copies = isLoop ? 0 : similar.count { shape(of: $0, isLoop: false) == own }
+    let copies = isLoop(call) ? 0 : usual.count { $0.group == call.group && shape(of: $0, isLoop: false) == own }
+    return Self.digest([own, "\(copies)"] + damagedPlaces(at: site))
+  }
+
+  /// For a mistake that failures at several calls bring out. It does not name the call.
+  func textOfCause(at site: FlawSite) -> String? {
+    func name(_ family: Measure.Family) -> String { "\(family.table) \(Self.kind(of: family))" }
+    switch site.flaw.cause {
+    case .lockWithoutEnd(let lock): return Self.digest(["lock", name(lock)])
+    case .formerHolder(let lock): return Self.digest(["lease", name(lock)])
+    case .unusableData(let lastCall): return Self.digest(["unusable", lastCall])
+    case .brokenLink(let place): return Self.digest(["link", place.family.table, place.attribute])
+    case .leftover, nil:
+      let isBrokenOff = [.halfDone, .dataDestroyed].contains(site.flaw.kind) && !site.flaw.deviations.isEmpty
+      return isBrokenOff ? Self.digest(damagedPlaces(at: site)) : nil
+    }
+  }
+
+  /// A loop's items are one kind. After a scan, chance decides which of them a call has.
+  private func isLoop(_ call: Attempt) -> Bool {
+    let similar = usual.count { $0.group == call.group }
+    let scans = usual.contains { $0.call.operation == "Scan" } && similar > 1
+    return scans || similar > Self.distinctCallsMax || call.call.operation.hasPrefix("Batch")
+  }
+
+  private func damagedPlaces(at site: FlawSite) -> [String] {
+    let isLoop = site.call.map(isLoop) == true
     let places = damage(at: site).map(\.measure).map {
       "\($0.family.table) \(isLoop ? "" : Self.kind(of: $0.family)) \($0.attribute)"
     }
-    return Self.digest([own, "\(copies)"] + Set(places).sorted())
+    return Set(places).sorted()
   }
 
   /// For a finding that tells only an operation and a table. It stands for all such calls.

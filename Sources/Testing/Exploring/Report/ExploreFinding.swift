@@ -23,12 +23,22 @@ struct ExploreFinding: Sendable {
   /// See ``CallFingerprint``.
   let fingerprint: String
   private(set) var isOfMock = false
-  private var isLockedOut = false
-  private var isOfHandler = false
+  let text: FindingText
+  let severity: Severity
+  /// Equal for the cases that show the same mistake.
+  let identity: String
+  /// The values that show it. Empty if it has other evidence.
+  private var evidence: [Measure] = []
 
   var counts: Bool { isProven && reason == nil }
-  /// Equal for the cases that show the same mistake.
-  var identity: String { "\(kind) \(fingerprint) \(source ?? "")" }
+
+  /// Whether only attributes show it that differ by chance, though perhaps in other items of their table.
+  func restsOnly(on unsteady: Set<Measure>) -> Bool {
+    !evidence.isEmpty
+      && evidence.allSatisfy { own in
+        unsteady.contains { $0.family.table == own.family.table && $0.attribute == own.attribute && $0.form == .sum }
+      }
+  }
 
   /// The line of an accept file that takes this finding and no other.
   var acceptEntry: String {
@@ -38,51 +48,29 @@ struct ExploreFinding: Sendable {
     return "- {kind: \(kind.rawValue), call: \"\(fingerprint)\", reason: WHY}\(comment.printable)"
   }
 
-  var advice: String {
-    if failures.steps.last?.kind.repeatsBatch == true, !isOfMock {
-      return "A handler gets each record at least once, and not always in the same batch. Store the record's eventID "
-        + "or another key of the change with its effect, and take a key that exists for success. In SQL, that is a "
-        + "unique column with ON CONFLICT DO NOTHING."
-    }
-    if isOfHandler, kind == .writeGivenUp {
-      return "A record comes again only if the handler fails, or names it in batchItemFailures. That list counts only "
-        + "with ReportBatchItemFailures in Lambda, and with --report-batch-item-failures in 'gantry trigger'."
-    }
-    if isLockedOut {
-      return "A lock, or a mark of work in progress, stays if its owner dies. Store when it ends, a little after the "
-        + "longest run, and let the condition take it over from then on. A time to live is not enough, because "
-        + "DynamoDB may take days to delete the item."
-    }
-    guard isOfMock, kind != .wrongResult else { return kind.advice }
-    return switch kind {
-    case .appliedTwice:
-      "A call may have taken effect although it got no answer, and a restart sends it again. Give it an idempotency "
-        + "key that is the same in every attempt and after a restart, such as the id of the order or the event. "
-        + "If the service bears duplicates, say so with --at-least-once."
-    case .unprocessedDropped: "A batch succeeds even if some of its entries fail. Look for them, and send them again."
-    default:
-      "No transaction spans a table and another service. Store what is to be sent together with the change, in an "
-        + "outbox. Send it from there, also after a restart, and mark it as sent last."
-    }
-  }
-
   init(_ flaw: Flaw, in run: RunRecord, _ baseline: Baseline, _ plan: ExplorePlan) {
     let site = FlawSite(flaw: flaw, run: run, baseline: baseline)
     let item = site.item
     let shown = FlawSite.telling(flaw.deviations)
     let streamed = flaw.kind == .skippedRecords ? run.attempts.first { $0.kind == .stream }?.tables.first : nil
+    // A follow-up that went well tells nothing.
+    let told = FollowUpJudge(baseline: baseline, run: run).flaws.isEmpty ? run : run.continued
+    let prints = CallFingerprint(baseline: baseline)
+    let ofCause = prints.textOfCause(at: site)
     kind = flaw.kind
     isProven = flaw.isProven
     failures = run.failures
-    output = run.output
+    output = told.output
     table = flaw.mocked?.tables.first ?? streamed ?? item?.table ?? site.call?.tables.first ?? ""
     operation = site.call?.call.operation ?? ""
     detail = (run.failures.work.worded(flaw.detail) + Self.sentence(shown)).printable
-    fingerprint = CallFingerprint(baseline: baseline).text(of: site)
+    fingerprint = ofCause ?? prints.text(of: site)
+    identity = "\(flaw.kind) \(fingerprint) \(ofCause == nil ? site.call?.source ?? "" : "")"
+    text = FindingText(flaw, in: run)
+    severity = if case .lockWithoutEnd = flaw.cause { .blockedWork } else { flaw.kind.severity }
+    if flaw.kind.isShownByValuesAlone { evidence = shown.map(\.measure) }
     isOfMock = flaw.mocked != nil
-    isOfHandler = run.hasDeliveries
-    isLockedOut = flaw.isLockedOut
-    history = run.attempts.isEmpty ? nil : ItemDiagram(run.history(of: item, and: site.call))
+    history = run.attempts.isEmpty ? nil : ItemDiagram(told.history(of: site.drawnItems, and: site.call))
     attributes = site.attributes.map(\.printable)
     expression = site.call?.expression(on: item)
     source = site.call?.source
@@ -107,11 +95,15 @@ struct ExploreFinding: Sendable {
     detail = "In \(found.operation), \(found.detail)."
     let subject = [found.operation, baseline.mask.masked(found.table)] + found.attributes
     fingerprint = CallFingerprint(baseline: baseline).text(of: calls, about: subject)
+    text = FindingText(found.kind)
+    severity = found.kind.severity
+    let source = Set(calls.map(\.source)).count == 1 ? calls[0].source : nil
+    self.source = source
+    identity = "\(found.kind) \(fingerprint) \(source ?? "")"
     history = found.history
     keys = found.keys
     attributes = found.attributes.map(\.printable)
     if Set(calls.map(\.expressions)).count == 1 { expression = calls[0].expression(on: nil) }
-    if Set(calls.map(\.source)).count == 1 { source = calls[0].source }
     accept(by: plan.accepted, at: [(table, found.attributes)])
   }
 
@@ -134,4 +126,9 @@ struct ExploreFinding: Sendable {
     }
     return texts.isEmpty ? "" : " In the end \(texts.joined(separator: "; "))."
   }
+}
+
+extension FindingKind {
+  /// For the others, the calls show a race or a repeat too.
+  fileprivate var isShownByValuesAlone: Bool { ![.appliedTwice, .lostUpdate].contains(self) }
 }

@@ -16,13 +16,18 @@ package struct ExplorePage {
     }
     let doubts = report.doubts.isEmpty ? "" : " and \(count(report.doubts.count, "suspicion"))"
     let tried = report.cases.count(where: \.result.wasTried)
-    let unjudged = report.cases.count { $0.result == .notJudged }
+    func cases(_ result: CaseResult, _ text: String) -> String? {
+      let number = report.cases.count { $0.result == result }
+      return number == 0 ? nil : "\(count(number, "case")) \(text)."
+    }
     let sentences: [String?] = [
       report.shortfall.map { "Incomplete: \($0)." },
       "\(count(report.proven.count, "finding"))\(doubts).",
       "Tried \(tried) of \(count(report.cases.count, "case")) in \(Decimals.fixed(report.seconds, 0)) s.",
       report.omittedSimilar > 0 ? "Left out \(count(report.omittedSimilar, "failure")) at similar calls." : nil,
-      unjudged > 0 ? "\(count(unjudged, "case")) could not be judged." : nil,
+      report.omittedKinds.isEmpty ? nil : "Switched off \(count(report.omittedKinds.count, "kind")) of failure.",
+      cases(.notReached, "did not happen"), cases(.notJudged, "could not be judged"),
+      cases(.refused, "ended with the usual refusal of a second run"),
       report.obstacle.map { "It ended early: \($0)." },
     ]
     return wording.of(sentences.compactMap { $0 }.joined(separator: " "))
@@ -37,7 +42,7 @@ package struct ExplorePage {
 
   private func title(_ finding: ExploreFinding) -> String {
     let place = finding.table.isEmpty ? "" : ", \(finding.isOfMock ? "service" : "table") \(finding.table)"
-    return "\(finding.kind.title) (\(finding.kind.rawValue)\(place))"
+    return "\(finding.text.title) (\(finding.kind.rawValue)\(place))"
   }
 
   func sentences(_ finding: ExploreFinding) -> [String] {
@@ -60,7 +65,7 @@ package struct ExplorePage {
       guard group.count > 0 || !own.isEmpty else { return nil }
       let cells = kinds.map { kind in
         let results = own.filter { $0.failures.has(kind) }.map(\.result)
-        let worst = [.found, .notJudged, .doubt, .accepted, .held, .notReached, .notTried].first(
+        let worst = [.found, .notJudged, .notReached, .doubt, .accepted, .refused, .held, .noEffect, .notTried].first(
           where: results.contains)
         return worst == .found ? "FOUND" : worst?.rawValue ?? "-"
       }
@@ -87,7 +92,8 @@ package struct ExplorePage {
     var text = "\(title(finding))\n" + sentences(finding).map { ApplicationReport.wrapped($0, "  ") }.joined()
     if finding.counts || report.plan.replay != nil {
       text +=
-        (finding.history.map { "\n\($0.text)\n" } ?? "") + ApplicationReport.wrapped(wording.of(finding.advice), "  ")
+        (finding.history.map { "\n\($0.text)\n" } ?? "")
+        + ApplicationReport.wrapped(wording.of(finding.text.advice), "  ")
     }
     if report.plan.replay != nil || finding.kind == .checkFailed || finding.kind == .crashed && wording.isTest {
       text += wording.of(output: finding.output).split(separator: "\n").map { "  | \($0)\n" }.joined()
@@ -129,7 +135,7 @@ package struct ExplorePage {
       <h3\(finding.counts ? " class=\"missed\"" : "")>\(HTMLText.escaped(title(finding)))</h3>
       \(sentences(finding).map { "<p style=\"overflow-wrap: anywhere\">\(HTMLText.escaped($0))</p>" }.joined())
       \(finding.history?.html ?? "")
-      <p>\(HTMLText.escaped(wording.of(finding.advice))) <a href="\(finding.kind.link)" rel="noreferrer">Developer Guide</a></p>
+      <p>\(HTMLText.escaped(wording.of(finding.text.advice))) <a href="\(finding.kind.link)" rel="noreferrer">Developer Guide</a></p>
       \(block(report.replay(finding)))
       <details><summary>The command's output</summary>\(block(wording.of(output: finding.output)))</details>
       \(finding.reason == nil ? accept : "")

@@ -4,27 +4,8 @@ package import Items
 internal import OS
 package import ReportKit
 
-/// The raw values are in reports.
-enum CaseResult: String, Sendable {
-  case held, found, doubt, accepted
-  /// The command did not make the call this time, or the failure could not change it.
-  case notReached = "not reached"
-  case notTried = "not tried"
-  /// The command did not end in time, the case could not happen, or no run without failures shows what its data should be.
-  case notJudged = "not judged"
-
-  var wasTried: Bool { self != .notReached && self != .notTried }
-}
-
 /// What an exploration tried and found.
 package struct ExploreReport: Sendable {
-  struct Case {
-    var failures: FailureCase
-    var result = CaseResult.notTried
-    var hasTimedOut = false
-    var unmet: UnmetCase?
-  }
-
   /// Similar calls.
   struct Group {
     var calls: [CallName]
@@ -35,7 +16,7 @@ package struct ExploreReport: Sendable {
   }
 
   let plan: ExplorePlan
-  var cases: [Case] = []
+  var cases: [ListedCase] = []
   var omittedPairs = 0
   /// Single failures that are no case, because a similar call gets them.
   var omittedSimilar = 0
@@ -61,11 +42,12 @@ package struct ExploreReport: Sendable {
   package var hasHeld: Bool { verdict == "held" }
 
   var verdict: String { !proven.isEmpty ? "missed" : invalidity == nil ? "held" : "invalid" }
-  var proven: [ExploreFinding] { findings.filter(\.counts) }
+  /// The worst come first.
+  var proven: [ExploreFinding] { findings.filter(\.counts).sorted { $0.severity < $1.severity } }
   var doubts: [ExploreFinding] { findings.filter { !$0.isProven && $0.reason == nil } }
   var accepted: [ExploreFinding] { findings.filter { $0.reason != nil } }
 
-  var untriedSingles: Int { cases.count { $0.result == .notTried && $0.failures.steps.count == 1 } }
+  var untriedSingles: Int { cases.count { $0.result == .notTried && $0.isSingle } }
   private var untriedPairs: Int { cases.count { $0.result == .notTried } - untriedSingles + omittedPairs }
   private var hasStoppedEarly: Bool { obstacle != nil || plan.stopsAtFirst && !proven.isEmpty }
 
@@ -75,12 +57,15 @@ package struct ExploreReport: Sendable {
     return "--budget left \(untriedSingles) of \(ApplicationReport.counted(cases.count, "single failure")) untried"
   }
 
-  /// The first single failure that ran out of time or could not happen. A slow machine can cause both.
-  private var missedSingle: String? {
-    let missed = cases.first {
-      $0.result == .notJudged && $0.failures.steps.count == 1 && ($0.hasTimedOut || $0.unmet != nil)
-    }
-    return missed.map { "at \($0.failures) \($0.unmet?.rawValue ?? "the command did not end in time")" }
+  private var gaps: CaseGaps { CaseGaps(cases: cases, plan: plan) }
+
+  /// Every single failure has run, and has shown something.
+  private var isComplete: Bool { obstacle == nil && untriedSingles == 0 && gaps.areAllSinglesShown }
+
+  /// The failures that the user has switched off. The pytest plugin chooses those of a test's restarts itself.
+  var omittedKinds: [FailureKind] {
+    let isUsersChoice = plan.replay == nil && plan.worker == nil
+    return isUsersChoice ? FailureKind.allCases.filter { !plan.kinds.contains($0) } : []
   }
 
   var invalidity: String? {
@@ -88,44 +73,20 @@ package struct ExploreReport: Sendable {
     if !unmocked.isEmpty { return Mocks.advice(for: unmocked) }
     // Only other cases may need the mock.
     if plan.replay == nil, let advice = plan.mocks.bypassAdvice(called: calledMocks) { return advice }
-    let unjudged = cases.filter { $0.result == .notJudged }
-    let isNoneJudged = unjudged.count == cases.count(where: \.result.wasTried)
-    if let first = unjudged.first(where: \.hasTimedOut), plan.afterwards != nil || plan.startsOnce || isNoneJudged {
-      return "the command did not end in time at \(first.failures), so its data could not be checked"
-    }
-    if let first = unjudged.first(where: { $0.unmet == .handlerStopped }) {
-      return "at \(first.failures) \(UnmetCase.handlerStopped.rawValue)"
-    }
-    guard isNoneJudged else { return plan.requiresAll ? shortfall ?? missedSingle : nil }
-    if let reason = unjudgedReasons.first { return reason }
-    if let replay = plan.replay {
-      return replay.steps.isEmpty ? nil : "the command did not reach the failures of this case"
-    }
-    return untriedSingles > 0 ? "--budget was spent before the first case" : "no chosen failure fits the calls"
-  }
-
-  /// Each with the first case that it applies to.
-  private var unjudgedReasons: [String] {
-    var seen: Set<String> = []
-    return cases.filter { $0.result == .notJudged && !$0.hasTimedOut }.compactMap { unjudged in
-      let uncompared =
-        unjudged.failures.closesShard
-        ? "the command left the new shard to a restart, which did its other work anew; check such data with --afterwards"
-        : plan.startsOnce
-          ? "the test ended with an error, and left its work unfinished" : "the result could not be compared"
-      let reason = unjudged.unmet?.rawValue ?? uncompared
-      return seen.insert(reason).inserted ? "at \(unjudged.failures) \(reason)" : nil
-    }
+    if let reason = gaps.invalidity ?? shortfall { return reason }
+    guard !cases.contains(where: \.result.wasJudged) else { return nil }
+    if let reason = gaps.reasons.first { return reason }
+    guard let replay = plan.replay else { return "no chosen failure fits the calls" }
+    return replay.steps.isEmpty ? nil : "the failures of this case could not change their calls"
   }
 
   /// What the verdict leaves out.
   var notes: [String] {
-    var notes = limits + unjudgedReasons.filter { $0 != invalidity }.map { "Not judged: \($0)." }
+    let shown = proven.isEmpty ? invalidity ?? "" : ""
+    var notes = limits + gaps.reasons.filter { !shown.hasSuffix($0) }.map { "Not judged: \($0)." }
     if hasWaitedTooLittle {
       let cause = ShiftedClock.isInstalled ? "the command does not obey libfaketime" : "libfaketime is not installed"
-      notes.append(
-        "Blocked work got only \(Int(plan.lease.waitSeconds)) s, because \(cause). --lease TIME waits for a longer lease."
-      )
+      notes.append("Blocked work got only a short wait, because \(cause). --lease TIME waits for a longer lease.")
     }
     if untriedSingles + untriedPairs > 0 {
       let singles = "\(ApplicationReport.counted(untriedSingles, "single failure")) and all pairs"
@@ -136,10 +97,7 @@ package struct ExploreReport: Sendable {
     } else if !plan.triesPairs {
       notes.append("Pairs of failures were not tried.")
     }
-    let omitted = FailureKind.allCases.filter { !plan.kinds.contains($0) }.map(\.rawValue)
-    // The pytest plugin chooses the failures of a test's restarts.
-    let isUsersChoice = plan.worker == nil || plan.startsOnce
-    if isUsersChoice, !omitted.isEmpty { notes.append("Left out by --failures: \(omitted.joined(separator: ", ")).") }
+    if !omittedKinds.isEmpty { notes.append("Switched off: \(omittedKinds.map(\.rawValue).joined(separator: ", ")).") }
     if omittedSimilar > 0 { notes.append("--require-all tries each failure at all similar calls.") }
     return notes
   }
@@ -160,13 +118,31 @@ package struct ExploreReport: Sendable {
   }
 
   mutating func count(_ run: RunRecord) {
-    runs += run.processes.count
+    runs += run.continued.processes.count
     unmocked.formUnion(run.unmocked)
     ownSeconds.append(run.ownSeconds)
-    if let last = run.processes.last, last.secondsPassed > 0, !last.hasWaitedOutLease { hasWaitedTooLittle = true }
+    let isStillFailing = { (start: CommandResult) in start.secondsPassed > 0 && !start.end.isSuccess }
+    if run.continued.processes.contains(where: { isStillFailing($0) && !$0.hasWaitedOutLease }) {
+      hasWaitedTooLittle = true
+    }
+  }
+
+  /// A value can be equal in the first runs without failures, and differ in a later one. It then proves nothing.
+  private mutating func doubtVaryingValues(_ baselines: [Baseline]) {
+    for place in findings.indices where findings[place].counts {
+      guard let baseline = baselines.first(where: { $0.record.failures.work == findings[place].failures.work }),
+        findings[place].restsOnly(on: baseline.unsteady)
+      else { continue }
+      findings[place].isProven = false
+      findings[place].detail += " That value also differs between runs without failures."
+      for listed in cases.indices where cases[listed].findings.remove(findings[place].identity) != nil {
+        if cases[listed].findings.isEmpty { cases[listed].result = .doubt }
+      }
+    }
   }
 
   mutating func describe(_ baselines: [Baseline], notes: [String]) {
+    doubtVaryingValues(baselines)
     groups = baselines.flatMap { Self.groups(in: $0.record) }
     let own = baselines.filter { !$0.record.failures.work.isMixed }
     let each = own.map(\.notes)
@@ -211,9 +187,10 @@ package struct ExploreReport: Sendable {
     return .members([
       "verdict": .text(verdict), "invalid": .text(invalidity), "output": .text(obstacleOutput),
       "findings": .array(proven.map(json)), "doubts": .array(doubts.map(json)), "accepted": .array(accepted.map(json)),
-      "groups": .array(calls), "leftOut": .array(leftOut), "complete": .bool(obstacle == nil && untriedSingles == 0),
+      "groups": .array(calls), "leftOut": .array(leftOut), "complete": .bool(isComplete),
       "untried": .members([
         "singles": .integer(untriedSingles), "similar": .integer(omittedSimilar), "pairs": .integer(untriedPairs),
+        "kinds": .array(omittedKinds.map { .text($0.rawValue) }),
       ]),
       "cases": .array(cases.map { .members(["case": .text("\($0.failures)"), "result": .text($0.result.rawValue)]) }),
       "notes": .array(notes.map { .text($0) }), "runs": .integer(runs),
@@ -228,10 +205,11 @@ package struct ExploreReport: Sendable {
     }
     let attributes = finding.attributes.map { JSONValue.text($0) }
     return .members([
-      "kind": .text(finding.kind.rawValue), "table": .text(finding.table), "operation": .text(finding.operation),
+      "kind": .text(finding.kind.rawValue), "title": .text(finding.text.title), "table": .text(finding.table),
+      "operation": .text(finding.operation),
       "detail": .text(finding.detail), "case": .text("\(finding.failures)"), "replay": .text(replay(finding)),
       "history": finding.history?.json ?? .null, "keys": .array(finding.keys.map { .text($0) }),
-      "advice": .text(finding.advice), "link": .text(finding.kind.link), "output": .text(finding.output),
+      "advice": .text(finding.text.advice), "link": .text(finding.kind.link), "output": .text(finding.output),
       "reason": .text(finding.reason), "attributes": .array(attributes), "expression": .text(finding.expression),
       "source": .text(finding.source), "values": .array(values), "call": .text(finding.fingerprint),
       "accept": .text(finding.acceptEntry),
@@ -251,8 +229,7 @@ package struct ExploreReport: Sendable {
         name: "failures were tried", outcome: invalidity == nil || !proven.isEmpty ? .passed : .unchecked,
         detail: ([page.headline] + notes).joined(separator: " "), output: obstacleOutput))
     if let shortfall {
-      let outcome: CheckSuite.Outcome = plan.requiresAll ? .unchecked : .skipped
-      checks.append(CheckSuite.Check(name: "every single failure was tried", outcome: outcome, detail: shortfall))
+      checks.append(CheckSuite.Check(name: "every single failure was tried", outcome: .unchecked, detail: shortfall))
     }
     return CheckSuite(
       name: (["explore"] + plan.command).joined(separator: " "), verdict: verdict, seconds: seconds, checks: checks)

@@ -44,6 +44,15 @@ struct FlawSite {
     return struck.first ?? (call?.mocked == nil ? nil : run.changes.first?.item)
   }
 
+  /// For the history: the wrong item, and the lease that should have guarded it.
+  var drawnItems: [ItemName] {
+    var items = item.map { [$0] } ?? []
+    if case .formerHolder(let lease) = flaw.cause {
+      items += run.changes.map(\.item).filter { mask.family(of: $0) == lease && !items.contains($0) }.prefix(1)
+    }
+    return items
+  }
+
   /// The wrong ones. If whole items are wrong, those that a retry has changed again.
   var attributes: [String] {
     let wrong = Set(Self.telling(flaw.deviations).map(\.measure.attribute)).subtracting([""])

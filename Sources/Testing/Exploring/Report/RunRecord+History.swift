@@ -3,9 +3,12 @@ internal import CallAnalysis
 internal import OS
 
 extension RunRecord {
+  /// A history with so few calls shows them all.
+  private static let wholeHistoryCallsMax = 8
+
   private func name(of process: Int) -> String {
-    if failures.work.isMixed { return "request \(failures.work.request(of: process))" }
-    return "\(failures.has(.interleaved) ? "copy" : "run") \(process + 1)"
+    guard failures.hasSecondCopy, process < 2 else { return "run \(process + 1)" }
+    return failures.work.isMixed ? "request \(failures.work.request(of: process))" : "copy \(process + 1)"
   }
 
   private func ending(of process: Int) -> String {
@@ -20,25 +23,29 @@ extension RunRecord {
     return (runs + check).map { "[\($0)]\n\($1)\($1.isEmpty || $1.hasSuffix("\n") ? "" : "\n")" }.joined()
   }
 
-  /// The calls on an item and on the items of the failed calls, the mocked ones like `blamed`, and each process's end.
-  func history(of item: ItemName?, and blamed: Attempt?) -> [ItemDiagram.Step] {
+  /// The calls on some items and on those of the failed calls, the changes of objects, the mocked calls like `blamed`,
+  /// and each process's end.
+  func history(of items: [ItemName], and blamed: Attempt?) -> [ItemDiagram.Step] {
     let ends = processes.indices.map { process in attempts.lastIndex { $0.process == process } }
-    var drawn = item.map { [$0] } ?? []
-    for attempt in struck + (attempts.count <= 8 ? attempts : []) where !attempt.items.contains(where: drawn.contains) {
+    let isShort = attempts.count <= Self.wholeHistoryCallsMax
+    var drawn = items
+    for attempt in struck + (isShort ? attempts : []) where !attempt.items.contains(where: drawn.contains) {
       drawn += attempt.items.prefix(1)
     }
     var versions = drawn.map { _ in 0 }
+    var objects: [ItemName: Int] = [:]
     var steps: [ItemDiagram.Step] = []
     for (place, attempt) in attempts.enumerated() {
       let actor = name(of: attempt.process)
       let covered = drawn.indices.filter { attempt.covers(drawn[$0]) }
       let isBlamed = attempt.mocked != nil && attempt.group == blamed?.group
-      var states = isBlamed && attempt.hasWritten ? ["the mock took it"] : []
+      var states = attempt.objectStates(numbers: &objects)
+      if states.isEmpty, isBlamed, attempt.hasWritten { states = ["the mock took it"] }
       for index in attempt.items.isEmpty ? Array(covered.prefix(1)) : covered {
         let label = index == 0 ? "" : "item \(index + 1): "
         states.append(label + attempt.state(of: drawn[index], &versions[index]))
       }
-      if attempt.failure != nil || attempts.count <= 8 || !states.isEmpty {
+      if attempt.failure != nil || isShort || !states.isEmpty {
         var step = ItemDiagram.Step(
           actor: actor, call: "\(attempt.call)\(attempt.isRetry ? " again" : "")", result: attempt.result,
           version: states.joined(separator: "; "), isMarked: attempt.failure != nil)
@@ -62,6 +69,18 @@ extension Attempt {
     return text.isEmpty ? nil : String(text.prefix(300)) + (text.count > 300 ? "…" : "")
   }
 
+  /// What it made of objects in S3, or that one which the run has used is gone. Objects are numbered as they come.
+  fileprivate func objectStates(numbers: inout [ItemName: Int]) -> [String] {
+    guard let mocked else { return [] }
+    if error == "status 404" { return mocked.objects.compactMap { numbers[$0] }.map { "object \($0): not there" } }
+    let states = mocked.changes.map { change -> String in
+      let number = numbers[change.item] ?? numbers.count + 1
+      numbers[change.item] = number
+      return "object \(number): \(change.old == nil ? "stored" : change.new == nil ? "deleted" : "replaced")"
+    }
+    return Array(states.prefix(4))
+  }
+
   fileprivate func state(of item: ItemName, _ version: inout Int) -> String {
     let seen = failure == .staleRead && version > 0 ? "older than v\(version)" : "v\(version)"
     guard let change = change(of: item) else {
@@ -76,8 +95,9 @@ extension Attempt {
     switch failure {
     case .lostAnswer: "answer lost"
     case .killed: "done, then killed"
-    case .unknownOutcome: isRetry ? "server error" : "answer lost"
+    case .unknownOutcome: isRetry ? error ?? "server error" : "answer lost"
     case .lateAnswer: "answer late"
+    case .lateRequest: hasFailedCondition ? "late, condition failed" : "arrived late"
     case .staleRead: "stale"
     case .partialBatch: "partly done"
     case .newShard: "shard closed"

@@ -4,6 +4,7 @@ struct TestWording {
 
   private static let options = [
     "accept", "at-least-once", "budget", "failures", "ignore", "late", "lease", "mock", "require-all", "show-values",
+    "without",
   ]
   private static let phrases = [
     ("'afterwards' exited with 1", "The test's check failed"),

@@ -12,7 +12,7 @@ extension Attempt {
     let names = members.filter { !conditions.isEmpty && $0.name == "ExpressionAttributeNames" }
     condition = (conditions + names).map(\.value.compact).joined()
     pinned = Set(sent.parts.flatMap(\.pinnedNames))
-    readsIndex = sent.parts.contains { $0.index != nil }
+    hasRequestToken = sent.body["ClientRequestToken"] != nil
     isEventual =
       kind == .read && !sent.operation.contains("Transact")
       && !members.contains { $0.name == "ConsistentRead" && $0.value.bool == true }

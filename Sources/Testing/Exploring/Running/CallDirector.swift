@@ -21,6 +21,8 @@ actor CallDirector {
   /// The tables in which each start has met an item with a time to live.
   private var expiringTables: [Int: Set<String>] = [:]
   private var hasLagged = false
+  /// For each table, a call that has used it.
+  private var usedTables: [String: WaitingCall] = [:]
   private var lastTurn: Task<HTTPResponse?, any Error>?
 
   init(_ failures: FailureCase, _ tables: ExploredTables) {
@@ -47,10 +49,10 @@ actor CallDirector {
     if earlier == nil { numbers[call.operation, default: 0] += 1 }
     let name = earlier?.name ?? CallName(operation: call.operation, number: numbers[call.operation] ?? 0)
     var failure = failures.steps.first { $0.call == name }?.kind
-    let lasts = failure == .throttled || failure == .unknownOutcome
+    let lasts = failure == .throttled || failure?.recorded == .unknownOutcome
     if let earlier, !lasts || earlier.attempts >= ExploreLimits.failedAttemptsMax { failure = nil }
     // Without an id, the same request after an answer may be the next turn of a loop.
-    if failure != nil, call.invocation != nil || lasts || failure == .lostAnswer {
+    if failure != nil, call.invocation != nil || lasts || failure == .lostAnswer || failure == .lateRequest {
       failed[identity] = (name, (earlier?.attempts ?? 0) + 1)
     }
     return Cue(name: name, process: process, isRetry: earlier != nil, failure: failure)
@@ -132,6 +134,7 @@ actor CallDirector {
       throw CommandError("a request of \(call.operation) is no plain JSON; switch the SDK's request compression off")
     }
     var attempt = Attempt(call, named: cue.name, items: try await tables.items(of: call))
+    for table in call.tables { usedTables[table] = call }
     attempt.process = cue.process
     attempt.isRetry = cue.isRetry
     attempt.isConcurrent = cue.isConcurrent
@@ -174,7 +177,7 @@ actor CallDirector {
     attempt.time = Double(EpochTime.nowMs) / 1_000
     attempts.append(attempt)
     if failures.has(.overtaken) { await threads.end(attempt) }
-    let isLost = error == nil && [.lostAnswer, .unknownOutcome, .killed].contains(cue.failure)
+    let isLost = error == nil && [.lostAnswer, .unknownOutcome, .killed].contains(cue.failure?.recorded)
     return isLost ? nil : answer
   }
 
@@ -247,6 +250,16 @@ actor CallDirector {
 
   func add(mocked attempt: Attempt) { attempts.append(attempt) }
 
+  /// The written items, and the first megabyte of each table that was used.
+  func storedItems() async throws -> [(name: ItemName, version: JSONValue)] {
+    var items = Dictionary(attempts.flatMap(\.changes).map { ($0.item, $0.new) }) { _, last in last }
+    for (table, call) in usedTables {
+      items.merge(try await tables.firstItems(of: table, like: call)) { _, scanned in scanned }
+    }
+    return items.compactMap { name, version in version.map { (name, $0) } }
+      .sorted { ($0.name.table, $0.name.key.compact) < ($1.name.table, $1.name.key.compact) }
+  }
+
   var hasUnreadChild: Bool { rollover.hasClosed && !rollover.isChildRead }
 
   var isFull: Bool { attempts.count >= ExploreLimits.attemptsMax || versionBytes >= ExploreLimits.versionBytesMax }
@@ -255,6 +268,7 @@ actor CallDirector {
     switch cue.failure {
     case .throttled: kind == .stream ? "ThrottlingException" : "ProvisionedThroughputExceededException"
     case .unknownOutcome: cue.isRetry ? "InternalServerError" : nil
+    case .inProgress: cue.isRetry ? "TransactionInProgressException" : nil
     case .partialBatch: "partial-batch"
     case .conflict, .cancelled: "transaction-conflict"
     default: nil

@@ -14,7 +14,7 @@ struct CaseRunner: Sendable {
     guard let number = numbers.first else { return try await body([]) }
     try await ScratchCluster.during(separatesAccessKeys: plan.separatesAccessKeys, notes) { cluster in
       let tables = ExploredTables(cluster, http, starting: plan.tables, separatesAccessKeys: plan.separatesAccessKeys)
-      let lane = Lane(plan, number: number, tables, MockedCalls(plan.mocks, http, cluster: cluster.api))
+      let lane = Lane(plan, number: number, tables, try MockedCalls(plan.mocks, http, cluster: cluster.api))
       let runner = CaseRunner(lane: lane, program: try lane.program())
       var failure: (any Error)?
       do {
@@ -31,11 +31,16 @@ struct CaseRunner: Sendable {
 
   /// A run without failures.
   ///
-  /// - Parameter usual: nil for the first one.
-  func reference(_ work: WorkChoice, after usual: RunRecord?, clockShift: Double = 0) async throws -> RunRecord {
+  /// - Parameters:
+  ///   - usual: nil for the first one.
+  ///   - followUps: the number of starts after the usual two.
+  func reference(_ work: WorkChoice, after usual: RunRecord?, clockShift: Double, followUps: Int) async throws
+    -> RunRecord
+  {
     var failures = FailureCase(runsTwice: !lane.plan.startsOnce)
     failures.work = work
-    return try await CaseRun(self, failures, usual: usual, baseline: nil, shiftsClock: false).run(ahead: clockShift)
+    return try await CaseRun(self, failures, usual: usual, baseline: nil, shiftsClock: false).runReference(
+      ahead: clockShift, followUps: followUps)
   }
 
   /// - Parameter shiftsClock: whether the program is known to obey a ``ShiftedClock``.

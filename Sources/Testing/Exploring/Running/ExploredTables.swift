@@ -153,6 +153,14 @@ actor ExploredTables {
     }
   }
 
+  /// - Parameter version: nil deletes the item.
+  func restore(_ item: ItemName, to version: JSONValue?) async throws {
+    let request = JSONValue(fields: [
+      "TableName": .text(item.table), "Item": version, "Key": version == nil ? item.key : nil,
+    ])
+    _ = try await call(version == nil ? "DeleteItem" : "PutItem", request, as: item.accessKey)
+  }
+
   func versions(of items: [ItemName]) async throws -> [JSONValue?] {
     var versions: [JSONValue?] = []
     for item in items {

@@ -12,6 +12,8 @@ final class Lane: Sendable {
     var clockShift = 0.0
     var shellSeconds = 0.0
     var isShellRunning = false
+    /// Why Gantry could not answer a call of the last line for the shell.
+    var trouble: CommandError?
     var callCounts = (begun: 0, ended: 0)
   }
 
@@ -65,6 +67,7 @@ final class Lane: Sendable {
   }
 
   func close() async {
+    await mocks.stop()
     for endpoint in state.withLock({ $0.endpoints }) { _ = await endpoint.stop(origin: .now) }
   }
 
@@ -83,6 +86,8 @@ final class Lane: Sendable {
 
   private func environment(endpoint: String) -> [String: String] {
     var variables = tables.cluster.variables(endpoint: endpoint)
+    // Calls to such an endpoint would bypass Gantry.
+    variables = variables.filter { !$0.key.hasPrefix("AWS_ENDPOINT_URL_") || $0.value == endpoint }
     variables.merge(plan.mocks.variables(endpoint: endpoint)) { _, mocked in mocked }
     variables["GANTRY_EXPLORE_JOB"] = "\(number)"
     return ShiftedClock.shifting(variables, by: clockShift)
@@ -90,23 +95,29 @@ final class Lane: Sendable {
 
   /// Returns to the starting tables, and runs `before`.
   func reset() async throws {
-    try await tables.reset()
+    try await empty()
     try await runBefore()
+  }
+
+  func empty() async throws {
+    try await tables.reset()
+    try await mocks.reset()
   }
 
   func runBefore() async throws {
     guard let result = await shell(plan.before), !result.end.isSuccess else { return }
     try Task.checkCancellation()
+    if let trouble = state.withLock({ $0.trouble }) { throw trouble }
     throw CommandError("the command 'before' \(result.end.text):\n\(result.output)")
   }
 
   func shell(_ line: String?) async -> CommandResult? {
     guard let line else { return nil }
-    // A time to live that `before` sets must not reach the cluster as it is. Mocks too are behind the endpoint.
-    let url =
-      await tables.keepsExpiredItems || !plan.mocks.all.isEmpty ? endpoint(copy: 0).url : tables.cluster.api.description
-    let variables = environment(endpoint: url)
-    state.withLock { $0.isShellRunning = true }
+    let variables = environment(endpoint: endpoint(copy: 0).url)
+    state.withLock {
+      $0.isShellRunning = true
+      $0.trouble = nil
+    }
     defer { state.withLock { $0.isShellRunning = false } }
     let result = await CommandResult(running: .shell(line, variables), timeout: plan.firstTimeout)
     state.withLock { $0.shellSeconds += result.seconds }
@@ -131,6 +142,14 @@ final class Lane: Sendable {
   /// For a call that belongs to no piece of work.
   private func answer(_ call: WaitingCall) async -> HTTPResponse? {
     let isOfProgram = state.withLock { !$0.isShellRunning }
-    return try? await call.isForeign ? mocks.pass(call, isOfProgram: isOfProgram) : tables.send(call)
+    if call.isForeign, mocks.isRefused(call) {
+      state.withLock { $0.trouble = CommandError(Mocks.advice(for: Set(call.tables))) }
+    }
+    do {
+      return try await call.isForeign ? mocks.pass(call, isOfProgram: isOfProgram) : tables.send(call)
+    } catch {
+      state.withLock { $0.trouble = error as? CommandError }
+      return nil
+    }
   }
 }

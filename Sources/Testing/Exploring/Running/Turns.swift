@@ -8,9 +8,10 @@ struct Turns {
   private let patience: Duration
 
   /// - Parameter usual: a run without failures. Work that takes much more seems to wait for a lock of the other.
-  init(usual: RunRecord?) {
-    callsMax = (usual?.attempts.count ?? 0) + 2
-    patience = .seconds(5 + 5 * (usual?.longestSeconds ?? 0))
+  /// - Parameter stall: how much longer the first piece of work waits, however many calls the second one makes.
+  init(usual: RunRecord?, stall: Duration? = nil) {
+    callsMax = stall == nil ? (usual?.attempts.count ?? 0) + 2 : .max
+    patience = .seconds(5 + 5 * (usual?.longestSeconds ?? 0)) + (stall ?? .zero)
   }
 
   mutating func give(to process: Int, at now: ContinuousClock.Instant) {

@@ -10,6 +10,7 @@ struct Baseline {
   let twice: DataEffect
   /// Of the first start and of the second. Nil where answers are not compared.
   let answers: [UsualAnswer?]
+  let locks: [Lock]
   /// The places that differ between runs without failures. They are not compared.
   private(set) var unsteady: Set<Measure> = []
   private let written: Set<Measure>
@@ -22,6 +23,7 @@ struct Baseline {
     once = mask.effect(of: references[0].firstProcess.changes)
     twice = mask.effect(of: references[0].changes)
     written = Set(references[0].changes.flatMap { mask.effect(of: [$0]).keys })
+    locks = Lock.all(in: references[0], mask)
     answers = (0..<2).map { start in
       UsualAnswer(references.compactMap { $0.processes.dropFirst(start).first?.answer }, ignoring: ignored)
     }
@@ -39,12 +41,26 @@ struct Baseline {
     return again.keys.allSatisfy { unsteady.contains($0.place) }
   }
 
+  /// False if a start without failures is known to fail after so many others, or before.
+  func succeeds(afterRuns count: Int) -> Bool {
+    references.allSatisfy { ($0.processes + $0.followUps).prefix(max(count, 1) + 1).allSatisfy(\.end.isSuccess) }
+  }
+
+  func lock(on item: ItemName) -> Lock? { locks.first { $0.family == mask.family(of: item) } }
+
+  func lock(guarding call: CallName) -> Lock? { locks.first { $0.guardedCalls.contains(call) } }
+
+  func writes(of family: Measure.Family, in run: RunRecord) -> Int {
+    run.attempts.count { $0.hasWritten && $0.items.contains { mask.family(of: $0) == family } }
+  }
+
   var leftOut: LeftOut { LeftOut(self) }
 
   /// What a verdict against this baseline does not cover.
   var notes: [String] {
     var notes = leftOut.notes
-    if once.isEmpty, answers[0]?.isEmpty != false, record.attempts.allSatisfy({ $0.mocked?.effects.isEmpty ?? true }) {
+    let usesMocks = record.attempts.contains { $0.mocked != nil && $0.hasWritten }
+    if once.isEmpty, answers[0]?.isEmpty != false, !usesMocks {
       notes.append("The command leaves no change and no answer to compare, so few mistakes can show.")
     }
     if !record.hasSucceeded {
@@ -65,7 +81,11 @@ struct Baseline {
       return (rank, measure.family.table, measure.attribute, measure.family.key, measure.path)
     }
     let checkpoints = ShardJudge(baseline: self, run: run).checkpoints
-    let all = differences(of: run, from: expected).filter { !checkpoints.contains($0.measure.family) }
+    // The follow-up shows whether a lock that was left behind does harm.
+    let tried = locks.filter { !run.followUps.isEmpty && $0.isTakenAgain && $0.excludes(run.followUpAttempts, mask) }
+    let all = differences(of: run, from: expected).filter { deviation in
+      !checkpoints.contains(deviation.measure.family) && !tried.contains { $0.contains(deviation.measure) }
+    }
     let measures = Set(all.map(\.measure))
     return all.filter { $0.measure.form != .count || !measures.contains($0.measure.with(.sum)) }
       .sorted { order($0.measure) < order($1.measure) }

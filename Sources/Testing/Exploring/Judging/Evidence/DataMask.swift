@@ -68,11 +68,13 @@ struct DataMask {
     return effect.filter { abs($0.value) > 1e-6 }
   }
 
-  /// Whether a value is gone that is neither a time nor a version. A random id counts.
-  func replacesData(_ change: VersionChange) -> Bool {
+  /// The values that are gone, and that are neither times nor versions. A random id counts.
+  func replacedValues(by change: VersionChange) -> Set<Value> {
     let gone = Set(values(in: change.old, of: change.item)).subtracting(values(in: change.new, of: change.item))
-    return gone.contains { times[$0.place] == nil && !versions.contains($0.place) }
+    return gone.filter { times[$0.place] == nil && !versions.contains($0.place) }
   }
+
+  func replacesData(_ change: VersionChange) -> Bool { !replacedValues(by: change).isEmpty }
 
   /// Without the key, and without ignored names.
   func values(in version: JSONValue?, of item: ItemName) -> [Value] {
