@@ -42,6 +42,7 @@ struct EraseProcess: ParsableCommand, Sendable {
         try require(own.orders, of: "imaging", toBe: request.table)
         outcome = try await ImageErasure.run(request, own, files: files)
       }
+      if request.step == .join { return outcome }
       outcome.count(try await eraseDocuments(request, files), "PDFs, attachments and forms", in: "documents")
     }
     if let fhir {

@@ -124,6 +124,19 @@ struct ErasureTests {
     #expect(items == before)
   }
 
+  @Test func aStudyThatJoinsAfterTheSurveyIsThePatientsUntilItsOrderMoves() async throws {
+    try await department.send("ADT^A04", other)
+    try await department.order("2", for: erased)
+    let erasure = try await lookup.find(number: "E1", authority: nil)
+    let survey = try await erasure.survey()
+    try await department.scan("2", of: erased)
+    let uid = try #require(department.all(StudyImages.self).first?.dicomStudyUid)
+    #expect(survey.studies.isEmpty)
+    #expect(try await erasure.claim(onStudy: uid, by: survey.charts, isSurveyed: false) == .own)
+    try await department.move("2", from: erased, to: other)
+    #expect(try await erasure.claim(onStudy: uid, by: survey.charts, isSurveyed: true) == .otherChart)
+  }
+
   /// Erases the patient E1, and returns what the archive would list.
   private func listedErasure() async throws -> ErasureEntry {
     let erasure = try await lookup.find(number: "E1", authority: nil)

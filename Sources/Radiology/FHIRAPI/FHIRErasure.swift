@@ -30,7 +30,7 @@ package enum FHIRErasure {
     var remains: [String] = []
     try await store.fillIndex()
     switch step {
-    case .refill:
+    case .refill, .join:
       return Result()
     case .plan:
       tally = try await erasure.preview()

@@ -49,6 +49,8 @@ struct ClusterErasure {
   /// - Parameter isListed: whether the archive has this erasure already, so that any later restore repeats it.
   @discardableResult func carryOut(isListed: Bool) async throws -> ErasureReport.Patient {
     let patient = erasure.patient
+    // A study can join its order only while the patient's numbers lead to it.
+    _ = try await ask(.join, survey)
     try await department.audit("BeginErasure", charts: survey.charts)
     try UnfinishedErasure(department.folder, department.cluster).note(true)
     try await erasure.begin()

@@ -3,6 +3,8 @@ package struct ErasureRequest: Codable, Sendable {
   package enum Step: String, Codable, Sendable {
     /// Counts in all stores, and changes nothing.
     case plan
+    /// Before the chart is closed: the table learns of the acknowledged series of the plan's studies.
+    case join
     /// Documents and images, before the chart's items go.
     case files
     /// After they have gone.

@@ -9,7 +9,16 @@ internal import Tables
 /// which studies and kept messages are the patient's. Only an ``ErasedChart`` stays for each. Receipts stay too: they name
 /// nobody, and keep a repeated message from bringing the patient back.
 package struct PatientErasure: Sendable {
-  package typealias StudyClaims = (isJoined: Bool, isDisputed: Bool)
+  /// Whose a study is, as far as the table tells.
+  package enum StudyClaim {
+    case own
+    /// Another patient's chart has it.
+    case otherChart
+    /// It waits for review with the numbers of somebody else.
+    case disputed
+    /// Only its series can tell.
+    case unclaimed
+  }
 
   /// The ids of what is known to be the patient's, although no chart leads to it.
   struct Strays {
@@ -50,10 +59,32 @@ package struct PatientErasure: Sendable {
     return ErasedPerson(profiles)
   }
 
-  /// Whether a chart has the study, and whether it waits for review with the numbers of somebody outside these charts.
-  package func claims(onStudy uid: String, beside charts: Set<String>) async throws -> StudyClaims {
-    let study = ImagingStudy(try await table.get(ImagingStudy.key(RecordKey.digest([uid]))))
-    return (study.leadsTo != nil, study.awaitsChart(outside: charts))
+  /// A study may have joined a chart since the survey, also the patient's own.
+  ///
+  /// - Parameter isSurveyed: whether the survey has given it to the patient.
+  package func claim(onStudy uid: String, by charts: Set<String>, isSurveyed: Bool) async throws -> StudyClaim {
+    let id = RecordKey.digest([uid])
+    let study = ImagingStudy(try await table.get(ImagingStudy.key(id)))
+    if let chart = study.leadsTo, !charts.contains(chart) { return .otherChart }
+    if isSurveyed { return .own }
+    if study.leadsTo == nil { return study.awaitsChart(outside: charts) ? .disputed : .unclaimed }
+    for chart in charts where try await table.get(StudyImages.key(id, of: chart)).exists { return .own }
+    // Its order has moved, and an earlier release has left the link.
+    return .otherChart
+  }
+
+  /// Call it with the ids of studies before their series are deleted.
+  ///
+  /// - Parameters:
+  ///   - whole: these lose all series. The mirror's purge and restores must know them.
+  ///   - shared: these keep somebody else's series, which a second attempt must not take for the patient's.
+  package func noteStudies(whole: Set<String>, shared: Set<String>) async throws {
+    try await edit([ErasureJob.key(patient)]) { item in
+      let job = ErasureJob(item)
+      guard job.exists else { return }
+      job.add(whole, to: \.studies)
+      job.studies.removeAll { shared.contains($0.id ?? "") }
+    }
   }
 
   /// What has come since may be a new patient's. Nil before ``begin()``.
@@ -172,7 +203,7 @@ package struct PatientErasure: Sendable {
       try await change.match()
       try await change.commit()
     }
-    try await edit([ErasureJob.key(patient)]) { ErasureJob($0).studies.removeAll { $0.id == id } }
+    try await noteStudies(whole: [], shared: [id])
   }
 
   /// The study's own item goes after its facts, because only that item can be found.
