@@ -36,7 +36,7 @@ package enum DoubtKind: String, SingleContent, CaseIterable, Sendable {
   case overpaid = "OVERPAID"
   case refunded = "REFUNDED"
 
-  package enum Concern: Sendable {
+  package enum Concern: CaseIterable, Sendable {
     /// Whose examination it is.
     case identity
     /// What staff must know at the scanner.
@@ -45,6 +45,13 @@ package enum DoubtKind: String, SingleContent, CaseIterable, Sendable {
     case report
     /// Worklist, PDF and FHIR leave these out.
     case bill
+
+    static let atScanner: [Concern] = [.identity, .care]
+  }
+
+  /// Those of the kinds that have one of the concerns: each once, the gravest first.
+  package static func ranked(_ kinds: [DoubtKind], about concerns: [Concern] = Concern.allCases) -> [DoubtKind] {
+    kinds.isEmpty ? [] : allCases.filter { kinds.contains($0) && concerns.contains($0.concern) }
   }
 
   package var concern: Concern {

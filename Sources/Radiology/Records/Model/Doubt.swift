@@ -54,7 +54,6 @@ package struct DoubtLinkSchema: EntrySchema {
 extension Entity where Schema: DoubtedSchema {
   /// The kinds of its open doubts, each once, the gravest first.
   package var doubtKinds: [DoubtKind] {
-    let open = Set(self.openDoubts.map { $0.kind })
-    return open.isEmpty ? [] : DoubtKind.allCases.filter { open.contains($0.rawValue) }
+    DoubtKind.ranked(self.openDoubts.compactMap { DoubtKind(rawValue: $0.kind ?? "") })
   }
 }

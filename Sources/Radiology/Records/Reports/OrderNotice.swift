@@ -32,7 +32,7 @@ enum OrderNotice: String, CaseIterable {
   /// Replaces these notices, and those of the order's doubts. The others stay first and last, where ``ChartChange`` looks for them.
   static func show(_ notices: [OrderNotice], of order: Order, in report: Report) {
     var lines = (report.reportNotice ?? "").split(separator: "\n").map(String.init)
-    let marked = DoubtKind.allCases.filter { $0.concern == .identity || $0.concern == .care }
+    let marked = DoubtKind.ranked(DoubtKind.allCases, about: DoubtKind.Concern.atScanner)
     lines.removeAll { OrderNotice(rawValue: $0) != nil || marked.map(\.explanation).contains($0) }
     let doubts = order.doubtKinds.filter(marked.contains).map(\.explanation)
     lines.insert(contentsOf: doubts, at: lines.first == EarlierReports.patientNotice ? 1 : 0)

@@ -56,7 +56,8 @@ package struct ScheduledStep: Sendable {
     indication = order.clinicalIndication
     priority = order.priority
     side = order.laterality
-    doubts = Self.titles(of: order.doubtKinds + (patient?.doubtKinds ?? []))
+    let kinds = order.doubtKinds + (patient?.doubtKinds ?? [])
+    doubts = DoubtKind.ranked(kinds, about: DoubtKind.Concern.atScanner).map(\.title)
     alerts = order.medicalAlerts
     patientState = order.patientState
     stations = (order.stationTitles ?? "").split(separator: "\\").map(String.init)
@@ -78,11 +79,6 @@ package struct ScheduledStep: Sendable {
     guard let patient else { return }
     allergies = patient.allergies.filter { $0.status == .active }.map(\.label)
     if patient.unstoredSubjects.contains(ClinicalSubject.allergies.rawValue) { allergies.append("List incomplete") }
-  }
-
-  private static func titles(of open: [DoubtKind]) -> [String] {
-    let concerns: [DoubtKind.Concern] = [.identity, .care]
-    return DoubtKind.allCases.filter { open.contains($0) && concerns.contains($0.concern) }.map(\.title)
   }
 }
 

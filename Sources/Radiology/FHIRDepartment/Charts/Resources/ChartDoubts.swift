@@ -5,7 +5,7 @@ internal import Records
 struct ChartDoubts {
   private let kinds: [DoubtKind]
 
-  init(_ open: [DoubtKind]) { kinds = DoubtKind.allCases.filter { open.contains($0) && $0.concern != .bill } }
+  init(_ open: [DoubtKind]) { kinds = DoubtKind.ranked(open, about: [.identity, .care, .report]) }
 
   /// Nil if there are none. Each tag has the explanation, since Patient and DiagnosticReport have no notes.
   var meta: JSONValue? {
