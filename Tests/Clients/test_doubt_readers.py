@@ -45,7 +45,7 @@ class Readers(Department):
         return psql(self.region["sink"]["postgres"], query).split()
 
     def settle(self, *words):
-        subprocess.run([BINARY, *words, "--endpoint", self.region["endpoint"]], env=self.environment, check=True)
+        return subprocess.check_output([BINARY, *words, "--endpoint", self.region["endpoint"]], env=self.environment)
 
     def pdf(self, mrn):
         (item,) = until(lambda: self.items(mrn, "DOCUMENT#"))
@@ -169,9 +169,13 @@ def test_a_new_board_lists_patients_without_cards_kept_messages_and_conflicts(si
         (pair,) = json.loads(site.run("conflicts", "--json").stdout)["conflicts"]
         (row,) = rows(page, pair["id"])
         assert mrn in row and other in row
+        for each in name, kept["id"], pair["id"]:
+            ways = json.loads(site.settle("doubts", "show", each, "--json"))["commands"]
+            (row,) = rows(page, each)
+            assert ways and all(way["command"].split(" --endpoint")[0] in row and way["purpose"] in row for way in ways)
         site.settle("hl7", "conflicts", "--dismiss", pair["id"])
         site.settle("hl7", "kept", kept["id"], "--discard")
-        eventually(lambda: rows(page, "gantry hl7"), [])
+        eventually(lambda: rows(page, kept["id"]) + rows(page, pair["id"]), [])
 
 
 def test_payments_are_named_but_amounts_and_closed_copies_reach_only_sql(site, page):

@@ -13,6 +13,6 @@ extension GatewayOptions {
 
   /// The ways to settle an entry, each as a comment and a command.
   func commands(for entry: DoubtEntry) -> String {
-    entry.commands(flags: flags).map { "# This \($0.purpose):\n\($0.line.printable)" }.joined(separator: "\n")
+    entry.commands.all(flags: flags).map { "# This \($0.purpose):\n\($0.line.printable)" }.joined(separator: "\n")
   }
 }

@@ -37,9 +37,6 @@ struct ShowDoubtCommand: AsyncParsableCommand {
 
   private func document(_ entry: DoubtEntry) -> JSONValue {
     let facts = entry.facts.map { JSONValue.Member(name: Array($0.name.utf8), value: JSONValue.text($0.value)) }
-    let commands = entry.commands(flags: options.flags).map { command in
-      JSONValue.members(["purpose": .text(command.purpose), "command": .text(command.line)])
-    }
-    return entry.json.setting(["facts": JSONValue.object(facts), "commands": JSONValue.array(commands)])
+    return entry.json.setting(["facts": JSONValue.object(facts), "commands": entry.commands.json(flags: options.flags)])
   }
 }

@@ -13,7 +13,7 @@ struct BoardDoubts {
 
   /// The titles for a card, the gravest first. Nil if there are none.
   static func card(_ kinds: [DoubtKind]) -> JSONValue? {
-    let titles = DoubtKind.allCases.filter { kinds.contains($0) }.map {
+    let titles = DoubtKind.ranked(kinds).map {
       JSONValue(fields: ["title": .text($0.title), "isOfBill": $0.concern == .bill ? .bool(true) : nil])
     }
     return titles.isEmpty ? nil : .array(titles)
@@ -38,9 +38,9 @@ struct BoardDoubts {
     if let kind, kind.concern != .bill {
       members += doubt.shown([Doubt.schema.doubtDetail], bytesMax: BoardLimits.detailBytesMax)
     }
-    let remedy: String? = kind?.remedy
+    let commands = doubt.isOpen ? DoubtCommands(.chart, id: doubt.id, kind: kind).json() : nil
     return JSONValue.object(members).setting([
-      "isOfBill": kind?.concern == .bill ? .bool(true) : nil, "remedy": remedy.map { .text($0) },
+      "isOfBill": kind?.concern == .bill ? .bool(true) : nil, "commands": commands,
     ])
   }
 }

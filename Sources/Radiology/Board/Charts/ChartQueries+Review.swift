@@ -12,18 +12,28 @@ extension ChartQueries {
     var openPairs = Self.query(IdentityConflict.partition, sort: nil)
     openPairs.filter = "attribute_not_exists(dismissedAt)"
     let studies = try await rows(newestStudies, columns: ShownAttributes.reviewEntry.map(\.name))
-    let messages = try await rows(Self.query(KeptMessage.partition, sort: nil), columns: KeptMessage.columns)
+    let messages = try await rows(
+      Self.query(KeptMessage.partition, sort: nil), columns: KeptMessage.columns + [KeptMessage.bucketColumn])
     var pairs = try await rows(openPairs, columns: IdentityConflict.columns)
     for place in pairs.indices.prefix(BoardLimits.namedConflictsMax) {
       let one = try await person(pairs[place]["patient"]?.text)
       let other = try await person(pairs[place]["otherPatient"]?.text)
       pairs[place] = pairs[place].setting(["profile": one, "otherProfile": other])
     }
-    func shown(_ rows: [JSONValue]) -> JSONValue { .array(Array(rows.prefix(BoardLimits.listedRowsMax))) }
+    func shown(_ rows: [JSONValue], of source: DoubtEntry.Source) -> JSONValue {
+      .array(rows.prefix(BoardLimits.listedRowsMax).map { Self.addingCommands(to: $0, of: source) })
+    }
     let isCut = [studies, messages, pairs].contains { $0.count > BoardLimits.listedRowsMax }
     return .members([
-      "studies": shown(studies), "messages": shown(messages), "conflicts": shown(pairs), "more": .bool(isCut),
+      "studies": shown(studies, of: .study), "messages": shown(messages, of: .message),
+      "conflicts": shown(pairs, of: .conflict), "more": .bool(isCut),
     ])
+  }
+
+  private static func addingCommands(to row: JSONValue, of source: DoubtEntry.Source) -> JSONValue {
+    let id = source == .study ? row["studyId"] : row["id"]
+    let commands = DoubtCommands(source, id: id?.text ?? "", fault: row["fault"]?.text, bucket: row["bucket"]?.text)
+    return row.setting(["commands": commands.json()])
   }
 
   /// It asks only for the columns, so a kept message's text never reaches the board.

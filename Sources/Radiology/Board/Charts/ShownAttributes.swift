@@ -48,7 +48,7 @@ enum ShownAttributes {
   static let reviewEntry: List = [
     review.studyId, review.createdAt, review.recordNumber, review.assigningAuthority, review.lastName, review.firstName,
     review.dateOfBirth, review.accessionNumber, review.studyDescription, review.modalities, review.explanation,
-    review.doseAlert, review.seriesUids,
+    review.doseAlert,
   ]
 
   private static let patient = Patient.schema

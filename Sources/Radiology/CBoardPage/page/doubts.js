@@ -2,12 +2,8 @@
 
 import { element, instantOf, joined, titleOf } from "./text.js";
 
-export const command = (words, effect) => element("span", "command", element("code", "", `gantry ${words}`), effect);
-
-export const commandsOf = ({ doubtId, remedy }) => [
-  command(`doubts dismiss ${doubtId}`, "leaves the chart as it is"),
-  remedy && command(`doubts apply ${doubtId}`, remedy),
-];
+export const commandsOf = ({ commands = [] }) =>
+  commands.map(({ command, purpose }) => element("span", "command", element("code", "", command), purpose));
 
 export const examinationOf = (doubt) => joined(doubt.procedureDescription ?? doubt.procedureCode, doubt.accessionNumber);
 

@@ -1,6 +1,6 @@
 // The list of all doubts: those of charts, kept messages, conflicts of identity, and studies or steps without an order.
 
-import { command, commandsOf, examinationOf } from "./doubts.js";
+import { commandsOf, examinationOf } from "./doubts.js";
 import { call, pause } from "./server.js";
 import { byId, clock, element, fullDate, instantOf, joined, nameOf, recordOf, setText } from "./text.js";
 import { openTimeline } from "./timeline.js";
@@ -32,27 +32,19 @@ const doubtRow = (doubt) =>
     chartLink(doubt.patient.id, doubt.patient), line(examinationOf(doubt)),
     doubt.doubtDetail && element("bdi", "caution", doubt.doubtDetail), ...commandsOf(doubt));
 
-const messageRow = ({ id, receivedAt, sender, event, controlId, fault }) =>
+const messageRow = ({ id, receivedAt, sender, event, controlId, fault, commands }) =>
   row({ id, what: "Message refused. Nothing of it is in a chart.", since: receivedAt },
     line(joined(event, sender && `from ${sender}`, controlId)), element("bdi", "caution", fault),
-    command(`hl7 kept ${id}`, "prints it"), command(`hl7 resend ${id}`, "tries it again"),
-    command(`hl7 kept ${id} --discard`, "gives it up"));
+    ...commandsOf({ commands }));
 
-const conflictRow = ({ id, receivedAt, patient, profile, otherPatient, otherProfile }) =>
+const conflictRow = ({ id, receivedAt, patient, profile, otherPatient, otherProfile, commands }) =>
   row({ id, what: "Two patients share an identifier. If they are one person, merge them with an A40.", since: receivedAt },
-    chartLink(patient, profile), chartLink(otherPatient, otherProfile),
-    command(`hl7 conflicts --dismiss ${id}`, "says that they are two people"));
+    chartLink(patient, profile), chartLink(otherPatient, otherProfile), ...commandsOf({ commands }));
 
-function studyRow(study) {
-  const id = study.studyId;
-  const remedy = study.seriesUids
-    ? command(`imaging review --accept ${id}`, "adds the series to their study")
-    : command(`imaging review --assign ${id} --patient NUMBER --order ACCESSION`, "gives it to an order");
-  return row({ id, what: study.explanation, since: study.createdAt },
+const studyRow = (study) =>
+  row({ id: study.studyId, what: study.explanation, since: study.createdAt },
     line(`The scanner says: ${personText(study)}`), line(joined(study.accessionNumber, study.modalities, study.studyDescription)),
-    study.doseAlert && element("span", "caution", `High dose: ${study.doseAlert}.`),
-    remedy, command(`imaging review --dismiss ${id}`, "takes it off the list"));
-}
+    study.doseAlert && element("span", "caution", `High dose: ${study.doseAlert}.`), ...commandsOf(study));
 
 function draw() {
   const { doubts, count } = lists.doubts;

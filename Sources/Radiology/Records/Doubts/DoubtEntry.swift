@@ -43,6 +43,16 @@ package struct DoubtEntry: Sendable {
     source == .message ? detail ?? explanation : String(explanation.prefix { $0 != "." })
   }
 
+  package var commands: DoubtCommands { DoubtCommands(source, id: id, kind: chartKind, fault: detail, bucket: bucket) }
+
+  /// What a sender must do if the chart is wrong.
+  package var correction: String? { chartKind?.correction }
+
+  /// Whether `gantry doubts apply` can do something about it.
+  package var hasRemedy: Bool { chartKind?.remedy != nil }
+
+  private var chartKind: DoubtKind? { source == .chart ? DoubtKind(rawValue: kind) : nil }
+
   package var json: JSONValue {
     .members([
       "id": .text(id), "source": .text(source.rawValue), "kind": .text(kind), "since": .text(since),

@@ -9,6 +9,7 @@ package struct KeptMessage: Sendable {
     let schema = KeptItem.schema
     return [schema.id, schema.receivedAt, schema.sender, schema.controlId, schema.event, schema.answer, schema.fault]
   }()
+  package static let bucketColumn = KeptItem.name(\.bucket)
   package static let partition: String = "HL7#KEPT"
   static let kind = "KEPT_MESSAGE"
 

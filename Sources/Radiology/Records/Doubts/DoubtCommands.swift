@@ -1,14 +1,41 @@
+package import Items
 internal import OS
 
-extension DoubtEntry {
+/// The commands that settle an entry of the ``DoubtList``.
+package struct DoubtCommands: Sendable {
   /// A way to settle an entry. The user replaces its words in capitals.
   package struct Command: Sendable {
     package let purpose: String
     package let line: String
   }
 
+  private let source: DoubtEntry.Source
+  private let id: String
+  private let kind: DoubtKind?
+  private let fault: String?
+  private let bucket: String?
+
+  /// - Parameters:
+  ///   - kind: of a chart's doubt.
+  ///   - fault: of a kept message.
+  ///   - bucket: where a kept message's documents belong.
+  package init(
+    _ source: DoubtEntry.Source, id: String, kind: DoubtKind? = nil, fault: String? = nil, bucket: String? = nil
+  ) {
+    self.source = source
+    self.id = id
+    self.kind = kind
+    self.fault = fault
+    self.bucket = bucket
+  }
+
+  /// What `gantry doubts show --json` and the board have.
+  package func json(flags: String = "") -> JSONValue {
+    .array(all(flags: flags).map { .members(["purpose": .text($0.purpose), "command": .text($0.line)]) })
+  }
+
   /// - Parameter flags: name the table, and begin with a blank.
-  package func commands(flags: String) -> [Command] {
+  package func all(flags: String) -> [Command] {
     let id = ShellWord.quoted(id)
     func command(_ words: String, _ purpose: String, output: String = "") -> Command {
       Command(purpose: purpose, line: "gantry \(words)\(flags)\(output)")
@@ -45,14 +72,8 @@ extension DoubtEntry {
     }
   }
 
-  /// What a sender must do if the chart is wrong.
-  package var correction: String? { source == .chart ? DoubtKind(rawValue: kind)?.correction : nil }
-
-  /// Whether `gantry doubts apply` can do something about it.
-  package var hasRemedy: Bool { source == .chart && !remedies.isEmpty }
-
   private var remedies: [(options: String, purpose: String)] {
-    guard let kind = DoubtKind(rawValue: kind), let remedy = kind.remedy else { return [] }
+    guard let kind, let remedy = kind.remedy else { return [] }
     return switch kind {
     case .noPrice: [("", "bills the examination by the price list"), (" --amount AMOUNT", "bills it at this amount")]
     case .unpricedContrast:
@@ -62,5 +83,5 @@ extension DoubtEntry {
   }
 
   /// A fault begins with its place, and PID-3 holds the patient's numbers.
-  private var isAboutPatientNumber: Bool { detail?.contains(/^PID(\(\d+\))?-3:/) == true }
+  private var isAboutPatientNumber: Bool { fault?.contains(/^PID(\(\d+\))?-3:/) == true }
 }
