@@ -56,7 +56,7 @@ struct ClearPricesCommand: AsyncParsableCommand {
 
 /// Puts a new list in the place of the site's, and says what follows from it.
 struct PriceReplacement: ParsableArguments {
-  private static let missingPrices = [DoubtKind.noPrice.rawValue, DoubtKind.unpricedContrast.rawValue]
+  private static let missingPrices: [DoubtKind] = [.noPrice, .unpricedContrast]
 
   @OptionGroup var options: GatewayOptions
   @OptionGroup var loss: LossOptions
@@ -67,7 +67,7 @@ struct PriceReplacement: ParsableArguments {
       let change = PriceChange(from: try await SitePrices(table).all(), to: prices)
       try loss.approve(Self.losses(change), asJSON: json)
       try await SitePrices(table).replace(by: prices)
-      let open = try await DoubtList(table).all()
+      let open = try await DoubtList(table).entries(of: Self.missingPrices)
       if json { return Terminal.json(Self.document(change, open)) }
       Terminal.print(change.description)
       if !prices.isEmpty { offerBilling(of: open) }
@@ -75,7 +75,7 @@ struct PriceReplacement: ParsableArguments {
   }
 
   private func offerBilling(of open: [DoubtEntry]) {
-    for kind in Self.missingPrices {
+    for kind in Self.missingPrices.map(\.rawValue) {
       let count = open.filter { $0.kind == kind }.count
       let offer = count == 0 ? "" : ". To bill by the list, run: gantry doubts apply --kind \(kind)\(options.flags)"
       Terminal.print("Open \(kind) doubts: \(count)\(offer)")
@@ -91,7 +91,7 @@ struct PriceReplacement: ParsableArguments {
   }
 
   private static func document(_ change: PriceChange, _ open: [DoubtEntry]) -> JSONValue {
-    let counts: [JSONValue.Member] = missingPrices.map { (kind: String) in
+    let counts: [JSONValue.Member] = missingPrices.map(\.rawValue).map { (kind: String) in
       let count: Int = open.filter { $0.kind == kind }.count
       return JSONValue.Member(name: Array(kind.utf8), value: JSONValue.integer(count))
     }

@@ -55,9 +55,12 @@ final class ChartChange {
   /// The PV1 that follows the present PID.
   private(set) var presentVisit: HL7Segment?
 
-  init(_ envelope: MessageEnvelope, _ rules: SenderRules, _ set: WorkingSet, _ bucket: DocumentBucket?) throws {
+  init(
+    _ message: HL7Message, in envelope: MessageEnvelope, _ rules: SenderRules, _ set: WorkingSet,
+    _ bucket: DocumentBucket?
+  ) throws {
     (self.envelope, self.rules, self.set, self.bucket) = (envelope, rules, set, bucket)
-    message = try HL7Message(envelope.bytes, characterSet: rules.characterSet).translating(rules.codes)
+    self.message = message
     (type, event) = try Self.kind(of: message)
     zone = rules.zone(sentAt: message["MSH"][7][1].text ?? "") ?? .utc
     if let mode = message["MSH"][11][1].text, !rules.processingIDs.contains(mode.uppercased()) {

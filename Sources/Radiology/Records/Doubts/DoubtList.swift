@@ -16,6 +16,11 @@ package struct DoubtList: Sendable {
     return entries.sorted { ($0.since, $0.id) < ($1.since, $1.id) }
   }
 
+  /// The charts' open doubts of these kinds, in no order. It reads no patient and no order for any other doubt.
+  package func entries(of kinds: [DoubtKind]) async throws -> [DoubtEntry] {
+    try await chartEntries(at: listedKeys()) { $0.doubtKind.map(kinds.contains) == true }
+  }
+
   /// Also finds a doubt that the index does not show yet.
   ///
   /// - Throws: a `CommandError` unless all are open.
@@ -69,8 +74,10 @@ package struct DoubtList: Sendable {
   }
 
   /// The keys may be outdated, so it reads their items strongly.
-  private func chartEntries(at keys: [RecordKey]) async throws -> [DoubtEntry] {
-    let doubts = try await read(keys).values.compactMap { Doubt(ofKind: $0) }.filter(\.isOpen)
+  private func chartEntries(at keys: [RecordKey], where isWanted: (Doubt) -> Bool = { _ in true }) async throws
+    -> [DoubtEntry]
+  {
+    let doubts = try await read(keys).values.compactMap { Doubt(ofKind: $0) }.filter { $0.isOpen && isWanted($0) }
     func orderKey(_ doubt: Doubt) -> RecordKey? { doubt.orderId.map { Order.key($0, of: doubt.patientID) } }
     let items = try await read(doubts.map { Patient.key($0.patientID) } + doubts.compactMap(orderKey))
     // A doubt that a merge moves between two reads is found in both charts.

@@ -44,10 +44,11 @@ package struct MessageRecorder: Sendable {
   ) async throws -> MessageOutcome {
     var fault: HL7Fault? = known
     var delayMs: Int = 4
-    let readings = try await MarkupReadings(of: envelope, rules, by: markupReader)
+    let message = Result { try HL7Message(envelope.bytes, characterSet: rules.characterSet).translating(rules.codes) }
+    let readings = try await MarkupReadings(of: try? message.get(), event: envelope.event, by: markupReader)
     while true {
       do {
-        return try await attempt(envelope, rules, readings, fault)
+        return try await attempt(message, envelope, rules, readings, fault)
       } catch let failure as ObjectStoreError {
         return .deferred(reason: failure.description)
       } catch let merge as PatientMerge {
@@ -90,13 +91,14 @@ package struct MessageRecorder: Sendable {
   }
 
   private func attempt(
-    _ envelope: MessageEnvelope, _ rules: SenderRules, _ readings: MarkupReadings, _ known: HL7Fault?
+    _ message: Result<HL7Message, any Error>, _ envelope: MessageEnvelope, _ rules: SenderRules,
+    _ readings: MarkupReadings, _ known: HL7Fault?
   ) async throws -> MessageOutcome {
     let set: WorkingSet = WorkingSet(table)
     let partition: String = "MESSAGE#\(RecordKey.digest([envelope.application, envelope.facility, envelope.number]))"
     let reading = Result {
       if let known { throw known }
-      let change = try ChartChange(envelope, rules, set, bucket)
+      let change = try ChartChange(message.get(), in: envelope, rules, set, bucket)
       change.markupReadings = readings
       return change
     }

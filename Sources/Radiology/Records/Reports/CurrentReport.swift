@@ -69,9 +69,13 @@ struct CurrentReport {
     let isMissing = observations.allSatisfy {
       $0.role == .background || $0.text.hasPrefix(Observation.absentDocument.text)
     }
-    let hasMarkup = observations.contains { $0.text.contains(MarkupText.remark) || MarkupText.isShown(in: $0.text) }
-    return isSigned && !endsWithWithdrawal && (isMissing || hasMarkup)
+    return isSigned && !endsWithWithdrawal && (isMissing || hasUnreadMarkup || showsMarkup)
   }
+
+  /// A remark stands in the place of a text.
+  private var hasUnreadMarkup: Bool { observations.contains { $0.text.contains(MarkupText.remark) } }
+  private var showsMarkup: Bool { observations.contains { MarkupText.isShown(in: $0.text) } }
+
   var hasInheritedText: Bool { !observations[.inherited].isEmpty }
   var impression: String? { observations[.impression].text }
 
@@ -97,11 +101,10 @@ struct CurrentReport {
   /// What a reader must know beside the text. None quotes the report.
   var notices: [String] {
     let lacksDocument = observations.contains { $0.text.contains(Observation.absentDocument.text) }
-    let hasMarkup = observations.contains { $0.text.contains(MarkupText.remark) }
-    let showsMarkup = observations.contains { MarkupText.isShown(in: $0.text) }
     return [
       showsMarkup ? "Markup shown. HTML or RTF was not read. Some of its words may be hidden or struck out." : nil,
-      hasMarkup ? "Text not shown. It came in HTML or RTF. Read its document, or the sending system's report." : nil,
+      hasUnreadMarkup
+        ? "Text not shown. It came in HTML or RTF. Read its document, or the sending system's report." : nil,
       lacksDocument ? "Document not stored. Read it in the sending system." : nil,
       hasText ? correctionNotice : "No text. The sender gave none, or withdrew it.",
       hasSharedText ? "Shared text. One report covers this and another examination." : nil,

@@ -21,10 +21,8 @@ struct MarkupReadings: Sendable {
 
   init() {}
 
-  init(of envelope: MessageEnvelope, _ rules: SenderRules, by read: MarkupReader) async throws {
-    guard Self.reportTypes.contains(where: envelope.event.hasPrefix),
-      let message = try? HL7Message(envelope.bytes, characterSet: rules.characterSet).translating(rules.codes)
-    else { return }
+  init(of message: HL7Message?, event: String, by read: MarkupReader) async throws {
+    guard let message, Self.reportTypes.contains(where: event.hasPrefix) else { return }
     let reports = message.segments.split { ["PID", "ORC", "OBR", "TXA"].contains($0.name) }
     for markup in reports.flatMap({ MarkupText.all(in: Array($0)) }) {
       guard let source = markup.source, readings[source] == nil, readings.count < Self.textsMax else { continue }
