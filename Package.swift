@@ -400,8 +400,8 @@ let package = Package(
     target(
       "Testing/CallAnalysis",
       uses: [
-        "Bytes", "CZlib", "Client", "Digests", "Expressions", "Items", "OS", "PartiQL", "ReportKit", "Settings",
-        "TableKit", nioCore, nioHTTP1, nioPosix,
+        "Bytes", "CZlib", "Client", "Digests", "Expressions", "HTTPServer", "Items", "OS", "PartiQL", "ReportKit",
+        "Settings", "TableKit", nioCore, nioHTTP1, nioPosix,
       ]),
     target(
       "Testing/Drills",

@@ -259,6 +259,9 @@ def test_packed_bodies(environment, table):
     target = "DynamoDB_20120810.PutItem"
     assert post(environment, target, gzip.compress(put), Content_Encoding="gzip")[0] == 200
     assert post(environment, target, zlib.compress(put), Content_Encoding="deflate")[0] == 200
+    assert post(environment, target, put, Content_Encoding="amz-1.0")[0] == 200
+    assert post(environment, target, gzip.compress(put), Content_Encoding="amz-1.0,gzip")[0] == 200
+    assert post(environment, target, put, Content_Encoding="br")[0] == 500
     assert post(environment, target, put, Content_Encoding="gzip")[0] == 500
     bomb = gzip.compress(b" " * (17 << 20))
     connection = http.client.HTTPConnection(urllib.parse.urlsplit(environment["AWS_ENDPOINT_URL"]).netloc, timeout=30)

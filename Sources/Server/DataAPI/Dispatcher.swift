@@ -137,12 +137,11 @@ final class Dispatcher: HTTPResponder {
   }
 
   func unpacked(_ request: ReceivedRequest) -> Result<ReceivedRequest, ContentCoding.Fault> {
-    let name = request.header("content-encoding")?.lowercased() ?? ""
-    if name == "identity" || name.isEmpty { return .success(request) }
-    guard let coding = ContentCoding(rawValue: name) else { return .failure(.malformed) }
     var request = request
     do throws(ContentCoding.Fault) {
-      request.body = try coding.unpack(request.body, bytesMax: bodyBytesMax)
+      if let coding = try ContentCoding.named(by: request.header("content-encoding") ?? "") {
+        request.body = try coding.unpack(request.body, bytesMax: bodyBytesMax)
+      }
       return .success(request)
     } catch { return .failure(error) }
   }

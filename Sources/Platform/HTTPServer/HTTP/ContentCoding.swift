@@ -21,6 +21,19 @@ package enum ContentCoding: String {
 
   // MARK: Unpacking
 
+  /// These names in `Content-Encoding` leave a body as it is. Amazon's older clients send `amz-1.0` with plain JSON.
+  private static let plainNames: Set<Substring> = ["identity", "amz-1.0"]
+
+  /// The coding that a header `Content-Encoding` names. Nil if the body is plain.
+  ///
+  /// - Throws: ``Fault/malformed`` for an unknown coding, or for several.
+  package static func named(by header: String) throws(Fault) -> ContentCoding? {
+    let names = header.lowercased().split { $0 == "," || $0 == " " }.filter { !plainNames.contains($0) }
+    guard let name = names.first else { return nil }
+    guard names.count == 1, let coding = ContentCoding(rawValue: String(name)) else { throw .malformed }
+    return coding
+  }
+
   /// Unpacks a whole body; a gzip body may have several members. Takes memory for no more than the bound and a piece,
   /// whatever the input claims.
   package func unpack(_ body: ByteBuffer, bytesMax: Int) throws(Fault) -> ByteBuffer {

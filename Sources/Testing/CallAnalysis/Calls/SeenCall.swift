@@ -8,7 +8,7 @@ struct SeenCall {
   let operation: String
   let region: String
   let headers: HTTPHeaders
-  /// Null where the body is compressed or malformed.
+  /// Null where the body is malformed.
   let request: JSONValue
   let parts: [CallPart]
   let kind: CallKind

@@ -32,12 +32,13 @@ final class CallProxy {
   /// - Parameter reply: gets nil where the connection has to break.
   func serve(_ request: ProxiedRequest, _ ticket: UpstreamTicket, _ reply: @escaping (ProxiedAnswer?) -> Void) {
     let region: String = router.region(of: request)
-    guard observes, var call = SeenCall(request, region: region, at: recorder.now) else {
+    let plain: ProxiedRequest = observes ? request.unpacked : request
+    guard observes, var call = SeenCall(plain, region: region, at: recorder.now) else {
       if let gate, request.isForeignCall { return tasks.send(WaitingCall(nil, request), to: gate) { reply($0.answer) } }
       return router.send(request, in: region, ticket) { result, _ in reply(Self.answer(result)) }
     }
-    var passed: ProxiedRequest = request
     let mayChange: Bool = router.signing?.hasSigned(request) ?? true
+    var passed: ProxiedRequest = mayChange ? plain : request
     if mayChange { passed.head.headers.remove(name: "accept-encoding") }
     // Only the cluster knows the sizes of old items, of rows that a filter dropped, and of index rows.
     let metered: JSONValue? = mayChange ? call.requestForUnits : nil

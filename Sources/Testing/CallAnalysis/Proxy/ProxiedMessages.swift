@@ -1,4 +1,6 @@
 internal import CZlib
+internal import HTTPServer
+internal import NIOCore
 internal import NIOHTTP1
 
 /// A whole request.
@@ -19,8 +21,22 @@ struct ProxiedRequest {
   var isForeignCall: Bool {
     let host = (head.headers.first(name: "host") ?? "").prefix { $0 != ":" }
     return ["127.0.0.1", "localhost"].contains(host) && head.uri.hasPrefix("/")
-      && !head.headers.contains(name: "origin")
-      && head.headers.first(name: "x-amz-target")?.hasPrefix("DynamoDB") != true
+      && !head.headers.contains(name: "origin") && !isForDynamoDB
+  }
+
+  private var isForDynamoDB: Bool { head.headers.first(name: "x-amz-target")?.hasPrefix("DynamoDB") == true }
+
+  /// A call of DynamoDB with its body as plain JSON. One that cannot be unpacked stays, and the cluster refuses it.
+  var unpacked: ProxiedRequest {
+    guard isForDynamoDB, let header = head.headers.first(name: "content-encoding") else { return self }
+    var plain = self
+    plain.head.headers.remove(name: "content-encoding")
+    do {
+      guard let coding = try ContentCoding.named(by: header) else { return plain }
+      plain.body = [UInt8](
+        buffer: try coding.unpack(ByteBuffer(bytes: body), bytesMax: ApplicationLimits.requestBytesMax))
+      return plain
+    } catch { return self }
   }
 
   /// A request of the proxy itself. Errors on demand leave it alone.

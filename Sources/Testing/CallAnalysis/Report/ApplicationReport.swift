@@ -52,7 +52,7 @@ public struct ApplicationReport: Sendable, Equatable {
     if list.isCut { notes.append("Only \(ApplicationLimits.findingsPerKindMax) findings of each kind are listed.") }
     if tally.opaqueCalls > 0 {
       notes.append(
-        "The keys of \(Self.counted(tally.opaqueCalls, "call")) are unknown: the request was compressed, or the table "
+        "The keys of \(Self.counted(tally.opaqueCalls, "call")) are unknown: the request was malformed, or the table "
           + "could not be described. Findings may be missing.")
     }
   }
