@@ -1,11 +1,8 @@
 internal import Client
 
 /// The variables of a user's command: they lead every AWS client to the drill, and hold no way to real credentials.
-///
-/// SDKs keep gaining sources of credentials and endpoints. So all their variables are removed, except a few harmless ones.
 struct CommandEnvironment: Sendable {
-  private static let prefixes: [String] = ["AWS_", "AMAZON_", "BOTO_"]
-  private static let harmless: Set<String> = ["AWS_RETRY_MODE", "AWS_MAX_ATTEMPTS", "AWS_DEFAULT_OUTPUT"]
+  private static let proxyExceptionNames: [String] = ["no_proxy", "NO_PROXY"]
   private static let endpointNames: [String] = [
     "AWS_ENDPOINT_URL", "AWS_ENDPOINT_URL_DYNAMODB", "AWS_ENDPOINT_URL_DYNAMODB_STREAMS",
   ]
@@ -26,19 +23,21 @@ struct CommandEnvironment: Sendable {
 
   /// The names of the user's variables that the command does not get as they are.
   var withheld: [String] {
-    inherited.filter { Self.isWithheld($0.key, $0.value) && Self.fixed[$0.key] != $0.value && $0.value != region }.keys
-      .sorted()
+    let passed: [String: String] = variables(endpoint: "")
+    return inherited.keys.filter { passed[$0] != inherited[$0] && !Self.proxyExceptionNames.contains($0) }.sorted()
   }
 
   func variables(endpoint: String) -> [String: String] {
-    var variables: [String: String] = inherited.filter { !Self.isWithheld($0.key, $0.value) }
-    for (name, value) in inherited where Self.namesAmazon(value) { variables[name] = endpoint }
+    var variables: [String: String] = inherited.filter { UserVariable(name: $0.key, value: $0.value).isPassedOn }
+    for (name, value) in inherited where UserVariable(name: name, value: value).namesAmazonDynamoDB {
+      variables[name] = endpoint
+    }
     for name in Self.endpointNames { variables[name] = endpoint }
-    variables["AWS_ENDPOINT_URL_S3"] = documents
+    if let documents { variables["AWS_ENDPOINT_URL_S3"] = documents }
     for name in ["AWS_REGION", "AWS_DEFAULT_REGION"] { variables[name] = region }
     // A proxy would get the calls, and could not reach the drill.
     let direct: String = inherited["no_proxy"] ?? inherited["NO_PROXY"] ?? ""
-    for name in ["no_proxy", "NO_PROXY"] {
+    for name in Self.proxyExceptionNames {
       variables[name] = direct == "*" ? direct : direct.isEmpty ? "127.0.0.1" : "\(direct),127.0.0.1"
     }
     variables.merge(Self.fixed) { _, fixed in fixed }
@@ -53,15 +52,5 @@ struct CommandEnvironment: Sendable {
   private var region: String {
     let wanted: String? = inherited["AWS_REGION"] ?? inherited["AWS_DEFAULT_REGION"]
     return regions.first { $0 == wanted } ?? regions[0]
-  }
-
-  private static func isWithheld(_ name: String, _ value: String) -> Bool {
-    namesAmazon(value) || (prefixes.contains { name.hasPrefix($0) } && !harmless.contains(name))
-  }
-
-  /// Whether it is a URL of Amazon DynamoDB, as in an application's own `DYNAMODB_ENDPOINT`.
-  private static func namesAmazon(_ value: String) -> Bool {
-    guard let host: String = Endpoint(value)?.host.lowercased(), AmazonHost.isAmazon(host) else { return false }
-    return host.split(separator: ".").contains { $0.hasPrefix("dynamodb") || $0 == "ddb" }
   }
 }
