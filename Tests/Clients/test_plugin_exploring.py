@@ -68,13 +68,36 @@ def test_the_last_piece_of_work_is_killed_and_interleaved_and_can_be_replayed(pr
 
 
 @pytest.mark.long
-def test_a_later_write_does_not_silently_hide_a_lost_update(project):
-    project.write(f"{TABLE}def test():\n wallet.double('ann')\n wallet.assign('bob', 1)")
-    output = project.run(*EXPLORE, "--gantry-failures=interleaved", "test_it.py", status=1)
-    assert "end the test before it" in output, output
-    project.write(f"{TABLE}def test():\n wallet.double('ann')\n wallet.double('ann')")
-    output = project.run(*EXPLORE, "--gantry-failures=interleaved,throttled", "test_it.py", status=1)
-    assert "only the last of several lines" in output and "MISSED in restarts" in output, output
+def test_a_later_write_does_not_hide_a_lost_update(project):
+    project.write(f"{TABLE}def test():\n wallet.double('ann')\n wallet.assign('bob', 1)\n wallet.double_safely('bob')\n wallet.table.delete_item(Key={{'id': 'ann'}})")
+    output = project.run(*EXPLORE, "--gantry-failures=interleaved,killed", "test_it.py", status=1)
+    expected = [("wallet.py:26", "lost-update", "interleaved@PutItem.1")]
+    assert findings(output) == expected and "from line 7 of the test" in output, output
+    replay = re.search(r"lost-update at \S+\n(.*)", output)[1]
+    assert findings(project.run(*shlex.split(replay), status=1)) == expected
+
+
+@pytest.mark.long
+def test_a_test_that_cannot_restart_holds_only_by_choice(project):
+    project.write(f"{TABLE}def test():\n threading.Thread(target=threading.Event().wait, daemon=True).start()\n wallet.double('ann')")
+    command = [*EXPLORE, "--gantry-failures=lost-answer,stale-read", "--gantry-jobs=1", "test_it.py"]
+    assert "INVALID  No restarts or second copies: the test's set-up leaves threads" in project.run(*command, status=1)
+    assert "No restarts or second copies" in project.run(*command, "--gantry-allow-gaps")
+
+
+def test_the_threads_of_another_plugin_hide_no_lost_update(project):
+    plugins = project.folder / "site-packages"
+    plugins.mkdir()
+    (plugins / "watcher.py").write_text(
+        "import threading\ndef start(work): threading.Thread(target=work, daemon=True).start()\n"
+        "def serve(): start(threading.Event().wait); threading.Event().wait()\nstart(serve)\n"
+        "def pytest_configure(): start(serve)\ndef pytest_runtest_setup(): start(serve)"
+    )
+    project.environment["PYTHONPATH"] += f":{plugins}"
+    project.write(f"{TABLE}def test():\n wallet.double('ann')")
+    output = project.run(*EXPLORE, "-pwatcher", "--gantry-failures=interleaved", "test_it.py", status=1)
+    assert findings(output) == [("wallet.py:26", "lost-update", "interleaved@PutItem.1")], output
+    assert "Slow" not in output
 
 
 @pytest.mark.long

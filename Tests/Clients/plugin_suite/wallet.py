@@ -45,3 +45,9 @@ def assign(name, cents):
 
 def total():
     return sum(item["cents"] for item in table.scan(ConsistentRead=True)["Items"])
+
+
+def label(name, text):
+    """Has no mistake."""
+    if "Item" in table.get_item(Key={"id": name}, ConsistentRead=True):
+        table.update_item(Key={"id": name}, UpdateExpression="ADD labels :t", ExpressionAttributeValues={":t": {text}})

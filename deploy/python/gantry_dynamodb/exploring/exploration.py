@@ -1,4 +1,4 @@
-"""Explores one test in two parts: the whole test, and then restarts of its last piece of work."""
+"""Explores one test in two parts: the whole test, and then restarts of each piece of its work."""
 
 import hashlib
 import json
@@ -19,6 +19,9 @@ from .settings import Settings
 RESTARTS = ("killed", "interleaved")
 JUDGED = ("held", "found", "doubt", "accepted")
 UNFINISHED = "the test ended with an error"
+GAP_ADVICE = (
+    "They could show lost or half-done work. To pass without them, give --gantry-allow-gaps (marker: allow_gaps)."
+)
 
 
 @dataclass
@@ -37,6 +40,12 @@ class Result:
 
 def has_unjudged(report: dict[str, Any]) -> bool:
     return any(case["result"] == "not judged" for case in report["cases"])
+
+
+def is_invalid(report: dict[str, Any]) -> bool:
+    """Nothing is hidden if no chosen failure fits the calls."""
+    fits_nothing = report["complete"] and not report["cases"]
+    return report["verdict"] == "invalid" and not fits_nothing
 
 
 class Exploration:
@@ -58,7 +67,7 @@ class Exploration:
             if not only_restarts and not (settings.failures and set(settings.failures) <= set(RESTARTS)):
                 self._explore_whole()
             if only_restarts or settings.replay is None and (self._result.findings or not self._result.has_failed):
-                self._explore_restarts(spent=time.monotonic() - began)
+                self._explore_restarts(began)
         except (GantryError, OSError) as error:
             self._result.text += f"{error}\n"
             self._result.has_failed = True
@@ -68,59 +77,78 @@ class Exploration:
 
     def _explore_whole(self) -> None:
         with self._launcher.folder_for(self._job) as folder:
-            report = self._explore(folder, [*self._settings.arguments, "--once"], "whole", title="")
+            report = self._explore(folder, [*self._settings.arguments, "--once"], "whole", title="", choice=[])
         unjudged = [case["case"] for case in report["cases"] if case["result"] == "not judged"]
         self._unfinished = [case.partition("@")[0] for case in unjudged]
-        fits_nothing = report["complete"] and all(case["result"] == "not reached" for case in report["cases"])
         if UNFINISHED in (report["invalid"] or ""):
             # The case would not fail a full run either, and a swallowed error is often mended by passing it on.
             self._result.cases += self._settings.replay is not None
-        elif report["verdict"] == "invalid" and not fits_nothing:
+        elif is_invalid(report):
             self._result.has_failed = True
         if not report["complete"] and not report["cases"]:
             self._result.text += "The test must pass by itself, from no tables, and beside other runs unless you "
             self._result.text += "give --gantry-jobs=1.\n"
 
-    def _explore_restarts(self, spent: float) -> None:
+    def _explore_restarts(self, began: float) -> None:
         settings = self._settings
-        outline = self._job.outline
         useful = dict.fromkeys([*RESTARTS, "stale-read", "expired", *self._unfinished])
         kinds = [kind for kind in useful if settings.failures is None or kind in settings.failures]
         if settings.restarts:
             kinds = settings.failures or kinds
-        budget = None if settings.budget is None or settings.replay else settings.budget - spent
         if not kinds:
             return
-        if not outline.restart:
-            return self._leave_out_restarts(outline.obstacle)
-        if outline.passed_over:
-            self._result.notes.append("Restarts and second copies covered only the last of several lines that write")
-        if budget is not None and budget <= 0:
-            self._result.has_failed |= settings.require_all
-            return self._leave_out_restarts("the budget was spent")
-        arguments = replace(settings, failures=kinds, depth=1, budget=budget).arguments
-        with self._launcher.folder_for(self._job) as folder:
+        if self._job.outline.obstacle and settings.line is None:
+            self._note_gap(self._job.outline.obstacle)
+        for first, last in self._chosen_pieces():
+            spent = time.monotonic() - began
+            budget = None if settings.budget is None or settings.replay else settings.budget - spent
+            if budget is not None and budget <= 0:
+                return self._note_gap("the budget was spent", is_chosen=True)
+            job = replace(self._job, outline=self._job.outline.restarting(first, last))
+            self._explore_piece(job, replace(settings, failures=kinds, depth=1, budget=budget))
+
+    def _chosen_pieces(self) -> list[list[int]]:
+        pieces = self._job.outline.pieces
+        if self._settings.line is not None:
+            return [piece for piece in pieces if piece[0] == self._settings.line]
+        # Each piece numbers its calls anew.
+        return pieces[-1:] if self._settings.replay else pieces
+
+    def _explore_piece(self, job: Job, settings: Settings) -> None:
+        line = job.outline.restart
+        is_last = line == job.outline.pieces[-1][0]
+        choice = ["--gantry-restarts"] if not settings.restarts else []
+        if not is_last and settings.line is None:
+            choice.append(f"--gantry-line={line}")
+        with self._launcher.folder_for(job) as folder:
             try:
-                title = f"\nRestarts and second copies, from line {outline.restart} of the test:\n"
-                report = self._explore(folder, arguments, "restarts", title)
+                title = f"\nRestarts and second copies, from line {line} of the test:\n"
+                part = "restarts" if is_last else f"restarts-{line}"
+                report = self._explore(folder, settings.arguments, part, title, choice)
             except GantryError:
                 if not (folder / OBSTACLE_FILE).exists():
                     raise
-                return self._leave_out_restarts((folder / OBSTACLE_FILE).read_text())
-        if report["verdict"] == "invalid" and (report["cases"] or not report["complete"]):
-            self._leave_out_restarts(report["invalid"])
-            self._result.has_failed |= budget is None and report["untried"]["singles"] > 0
-            self._result.has_failed |= settings.require_all and has_unjudged(report)
+                return self._note_gap((folder / OBSTACLE_FILE).read_text())
+        if is_invalid(report):
+            is_out_of_budget = settings.budget is not None and report["untried"]["singles"] > 0
+            self._note_gap(report["invalid"], is_chosen=is_out_of_budget)
 
-    def _leave_out_restarts(self, reason: str) -> None:
-        if reason:
-            self._result.notes.append(f"No restarts or second copies: {reason}")
-            self._result.has_failed |= self._settings.budget is None and bool(set(RESTARTS) & set(self._job.demanded))
+    def _note_gap(self, cause: str, is_chosen: bool = False) -> None:
+        """Restarts that were left out might have shown a mistake. So the test holds only by the user's choice."""
+        result = self._result
+        result.notes.append(f"No restarts or second copies: {cause}")
+        if (is_chosen or self._settings.allow_gaps) and not self._settings.require_all:
+            return
+        if not result.has_failed:
+            # pytest shows the first line as the reason of the failure.
+            result.text = (
+                f"INVALID  No restarts or second copies: {cause}.\n{GAP_ADVICE}\nThe other parts:\n{result.text}"
+            )
+        result.has_failed = True
 
-    def _explore(self, folder: Path, arguments: list[str], part: str, title: str) -> dict[str, Any]:
+    def _explore(self, folder: Path, arguments: list[str], part: str, title: str, choice: list[str]) -> dict[str, Any]:
+        """`choice` are the options that lead a replay to this part. The parts number their calls differently."""
         files = [f"--json={folder / 'report.json'}", f"--html={folder / 'report.html'}"]
-        # The two parts number their calls differently.
-        choice = ["--gantry-restarts"] if part == "restarts" and not self._settings.restarts else []
         text = self._launcher.explore(folder, [*arguments, *files, "--", *self._replay_command(), *choice])
         report = dict(json.loads((folder / "report.json").read_bytes()))
         result = self._result

@@ -24,7 +24,13 @@ from .outline import Outline
 TRIAL_SECONDS_MAX = 120
 END_SECONDS_MAX = 10
 # What would disturb the forks, or this run's own reports.
-SWITCHED_OFF = {"junitxml": "--junitxml=", "xdist": "-n0", "pytest_cov": "--no-cov", "timeout": "--timeout=0"}
+SWITCHED_OFF = {
+    "junitxml": "--junitxml=",
+    "xdist": "-n0",
+    "pytest_cov": "--no-cov",
+    "html": "--html=",
+    "ctrf": "--ctrf=",
+}
 
 
 class Launcher:
@@ -86,12 +92,16 @@ class Launcher:
 
     def trial(self, job: Job) -> Outline:
         """Runs the test once without failures. If that fails, the exploration will say why."""
-        with self.folder_for(job) as folder, socket.socket(socket.AF_UNIX) as link, suppress(OSError, ValueError):
+        with (
+            self.folder_for(job) as folder,
+            socket.socket(socket.AF_UNIX) as link,
+            suppress(OSError, ValueError, KeyError),
+        ):
             link.settimeout(TRIAL_SECONDS_MAX)
             link.connect(self._socket)
             forks.send(link, {"kind": "trial", "variables": {FOLDER_VARIABLE: str(folder)}, "process": 0})
             with link.makefile("rb") as stream:
-                return Outline(**json.load(stream).get("outline", {}))
+                return Outline(**json.load(stream)["outline"])
         return Outline(obstacle="a first run of the test did not end")
 
     def explore(self, folder: Path, arguments: list[str]) -> str:

@@ -1,13 +1,14 @@
 """Divides a test into the application's work and the test's own preparing and checking.
 
 A *step* is a line of the test function, with all the calls that it leads to.
+A *piece* of work is a step that writes, with the steps that read for it. Restarts and second copies repeat one piece.
 """
 
 import hashlib
 import inspect
 import linecache
 from collections.abc import Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from types import CodeType
 
 from .calls import Call
@@ -21,14 +22,21 @@ class Outline:
     # The steps that only read, in a test that also writes.
     checks: list[int] = field(default_factory=list)
     last_write: int = 0
-    # A restart or a second copy begins at this line. 0 if there can be none.
+    # The first and the last line of each piece that makes several calls.
+    pieces: list[list[int]] = field(default_factory=list)
+    # The first line of the piece that is being restarted, which ends at `last_write`.
     restart: int = 0
-    # Why there can be none, if they could show something.
+    # Why some or all pieces cannot restart.
     obstacle: str = ""
-    # The earlier steps that write with several calls. They get no restart or second copy.
-    passed_over: list[int] = field(default_factory=list)
     # Equal for tests whose application makes the same calls from the same lines.
     sequence: str = ""
+
+    def restarting(self, first: int, last: int) -> "Outline":
+        return replace(self, restart=first, last_write=last)
+
+    def is_past_piece(self, line: int) -> bool:
+        """Whether a call from this line begins other work."""
+        return not self.restart <= line <= self.last_write and line not in self.checks
 
 
 def outline_of(calls: Sequence[Call], code: CodeType | None) -> Outline:
@@ -46,29 +54,20 @@ def outline_of(calls: Sequence[Call], code: CodeType | None) -> Outline:
     helped = {call.origin.line for call in used if call.origin.caller > Caller.HELPER}
     if writing:
         own |= checks - helped
-    restart = min([last_write, *feeding.get(last_write, [])])
-    obstacle = ""
+    spans = [(min([line, *reads]), line) for line, reads in sorted(feeding.items())]
     # One call is atomic.
-    divisible = sorted(
-        line
-        for line, reads in feeding.items()
-        if sum(min([line, *reads]) <= call.origin.line <= line for call in used) > 1
-    )
-    is_divisible = last_write in divisible
-    if is_divisible:
-        obstacle = restart_obstacle(calls, restart, last_write, code)
-    elif divisible:
-        obstacle = "they cover only the test's last line that writes, which makes one call; end the test before it"
+    divisible = [(first, last) for first, last in spans if sum(first <= call.origin.line <= last for call in used) > 1]
+    obstacles = {piece: restart_obstacle(calls, *piece, code) for piece in divisible}
+    obstacle = next(filter(None, obstacles.values()), "")
     work = [call for call in used if call.origin.line not in own]
     forms = [(call.operation, call.origin.sources, call.form, call.count, call.has_failed) for call in work]
     return Outline(
         own=sorted(own),
         checks=sorted(checks),
         last_write=last_write,
-        restart=restart if is_divisible and not obstacle else 0,
+        pieces=[list(piece) for piece in divisible if not obstacles[piece]],
         obstacle=obstacle,
-        passed_over=[line for line in divisible if line != last_write],
-        sequence=hashlib.sha256(repr((forms, obstacle)).encode()).hexdigest(),
+        sequence=hashlib.sha256(repr((forms, len(divisible), obstacle)).encode()).hexdigest(),
     )
 
 
@@ -91,10 +90,9 @@ def feeding_reads(write: int, calls: Sequence[Call], own: set[int], asserting: s
     return {call.origin.line for call in calls if start < call.origin.line < write} - own
 
 
-def restart_obstacle(calls: Sequence[Call], restart: int, last_write: int, code: CodeType | None) -> str:
-    if code is None or restart == 0 or code.co_flags & inspect.CO_COROUTINE:
-        return "the last write does not come from a synchronous test function"
-    later = calls[[call.origin.line for call in calls].index(restart) :]
-    if any(call.writes and (call.origin.line != last_write or not call.uses_items) for call in later):
-        return f"the test changes tables or cleans up from line {last_write} on; leave that to a fixture"
+def restart_obstacle(calls: Sequence[Call], first: int, last: int, code: CodeType | None) -> str:
+    if code is None or first == 0 or code.co_flags & inspect.CO_COROUTINE:
+        return "the writes do not come from a synchronous test function"
+    if any(not call.uses_items and first <= call.origin.line <= last for call in calls):
+        return f"the work of line {last} also changes tables; leave that to a fixture"
     return ""

@@ -5,13 +5,12 @@ import os
 import shutil
 import sys
 import tempfile
-import threading
 import traceback
 from collections.abc import Callable, Generator
 from dataclasses import asdict
 from pathlib import Path
 from types import FrameType
-from typing import Any
+from typing import Any, NoReturn
 from urllib.parse import quote
 
 import pytest
@@ -25,6 +24,7 @@ from .forks import OUTPUT_BYTES_MAX, ForkServer, Order, end_fork, end_when_aband
 from .job import FOLDER_VARIABLE, OBSTACLE_FILE, SETUP_ERROR_FILE, Job
 from .origins import Origin
 from .outline import outline_of
+from .threads import Threads
 
 OLD_READS = {"stale-read", "lagging-read"}
 PARTIAL_READS = {"short-page", "empty-page", "partial-batch", "slow-batch", "expired"}
@@ -49,11 +49,12 @@ def follow(order: Order, router: Router) -> None:
 class Run:
     """A plugin for one test. Only the calls of the application can fail."""
 
-    def __init__(self, order: Order, job: Job, test: pytest.Item, router: Router) -> None:
+    def __init__(self, order: Order, job: Job, test: pytest.Item, router: Router, threads: Threads) -> None:
         self._order = order
         self._job = job
         self._test = test
         self._router = router
+        self._threads = threads
         self._log = CallLog(test)
         self._folder = Path(tempfile.mkdtemp(dir=order.variables[FOLDER_VARIABLE]))
         self._is_working = False
@@ -171,7 +172,7 @@ class WholeRun(Run):
             return False
         timeout = request["context"]["client_config"].read_timeout
         has_loop = "asyncio" in sys.modules and sys.modules["asyncio"]._get_running_loop()
-        return (timeout is None or timeout > LATE_SECONDS) and threading.active_count() == 1 and not has_loop
+        return (timeout is None or timeout > LATE_SECONDS) and not self._threads.of_tests() and not has_loop
 
 
 class CaseEnded(BaseException):
@@ -179,7 +180,7 @@ class CaseEnded(BaseException):
 
 
 class RestartingRun(Run):
-    """Stops the test before its last piece of work. Each start of the case is a fork that goes on from there."""
+    """Stops the test before one piece of its work. Each start of the case is a fork that goes on from there."""
 
     @pytest.hookimpl(wrapper=True)
     def pytest_runtest_call(self, item: pytest.Function) -> Generator[None, None, None]:
@@ -198,11 +199,22 @@ class RestartingRun(Run):
         finally:
             sys.settrace(None)
         if self._is_working:
-            # The assertions describe one start, so they do not count here.
-            self._order.answer(status=self._status)
-            end_fork()
+            self._end_start()
         if self._order.kind == "prepare" and not self._status:
             self._refuse(f"the test did not reach line {self._job.outline.restart} on pytest's thread")
+
+    def _watch(self, operation: str, request: dict[str, Any], send: Callable[[], Any]) -> Any:
+        if self._is_working and self._job.outline.is_past_piece(self._log.origins.current().line):
+            # The call may clean up after an error of the piece.
+            if error := sys.exc_info()[1]:
+                self._note(error, is_in_body=True)
+            self._end_start()
+        return super()._watch(operation, request, send)
+
+    def _end_start(self) -> NoReturn:
+        # The assertions describe one start, so they do not count here.
+        self._order.answer(status=self._status)
+        end_fork()
 
     def _trace(self, frame: FrameType, event: str, argument: object) -> Any:
         if not self._is_test(frame):
@@ -215,8 +227,8 @@ class RestartingRun(Run):
 
     def _fork_starts(self) -> None:
         """Returns only in the forks."""
-        if threading.active_count() > 1:
-            self._refuse("the test's set-up leaves threads running, which a fork would lack")
+        if threads := self._threads.of_tests():
+            self._refuse(f"the test's set-up leaves threads running, which a fork would lack: {', '.join(threads)}")
             raise CaseEnded
         self._router.disconnect()
         listener, path = listen(os.open(self._folder, os.O_RDONLY))

@@ -13,7 +13,7 @@ import pytest
 from ..failure import GantryError
 
 MARKER = "gantry_explore"
-KEYWORDS = ("budget", "depth", "failures", "replay", "accept", "ignore", "late", "lease", "jobs")
+KEYWORDS = ("budget", "depth", "failures", "replay", "accept", "ignore", "late", "lease", "jobs", "allow_gaps")
 # These need a stream's consumer or handler that runs as a program.
 PROGRAM_FAILURES = ("new-shard", "split", "redelivered", "interrupted")
 DEFAULT_JOBS_MAX = 8
@@ -27,10 +27,12 @@ def add_options(parser: pytest.Parser) -> None:
     add("--gantry-jobs", metavar="N", type=positive, help="Cases side by side (default: processors; marker: 1)")
     add("--gantry-budget", metavar="TIME", type=seconds, help="Begin no case of a test after this time")
     add("--gantry-require-all", action="store_true", help="Fail a test unless every single failure was tried")
+    add("--gantry-allow-gaps", action="store_true", default=None, help="Let a test pass although it cannot restart")
     add("--gantry-depth", type=int, choices=(1, 2), help="1: single failures. 2: pairs too (default: 1; marker: 2)")
     add("--gantry-failures", metavar="KIND,...", type=names, help="Try only these failures")
     add("--gantry-replay", metavar="CASE", help="Run only this case of a report")
     add("--gantry-restarts", action="store_true", help="Explore only the restarts and second copies of each test")
+    add("--gantry-line", metavar="N", type=positive, help="Restart only the work that begins at this line of the test")
     add("--gantry-accept", metavar="FILE", help="Findings that do not count")
     add("--gantry-ignore", metavar="NAME,...", type=names, help="Attributes that are not compared")
     add("--gantry-late", metavar="TIME", type=seconds, help="The delay of a late answer")
@@ -58,7 +60,9 @@ class Settings:
     mock: list[str] = field(default_factory=list)
     at_least_once: list[str] = field(default_factory=list)
     require_all: bool = False
+    allow_gaps: bool = False
     restarts: bool = False
+    line: int | None = None
     show_values: bool = False
     reports: str | None = None
 
@@ -79,6 +83,7 @@ class Settings:
             **dict.fromkeys(["depth", "jobs"], positive),
             "accept": test.path.parent.joinpath,
             "replay": str,
+            "allow_gaps": bool,
         }
         try:
             given = {name: readers[name](value) for name, value in marker.kwargs.items() if value is not None}

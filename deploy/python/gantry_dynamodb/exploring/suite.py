@@ -94,24 +94,31 @@ class Suite:
     def __init__(self, settings: Settings, summary: Summary) -> None:
         self._settings = settings
         self._summary = summary
-        self._passed: list[pytest.TestReport] = []
+        # By node id. If a plugin runs a failed test again, the last run counts.
+        self._endings: dict[str, pytest.TestReport] = {}
         self._unfit: set[str] = set()
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
-        if not report.passed and not hasattr(report, "gantry_result") or hasattr(report, "wasxfail"):
+        if (report.failed or report.skipped) and not hasattr(report, "gantry_result") or hasattr(report, "wasxfail"):
             self._unfit.add(report.nodeid)
         if report.failed and "ResourceNotFoundException" in report.longreprtext:
             self._summary.notes["A table is missing; create it in a fixture or with --gantry-before"].append(
                 report.nodeid
             )
-        if report.when != "teardown":
-            return
-        if report.nodeid in self._unfit:
-            self._leave_out(report, "failed or skipped")
-        elif hasattr(report, "gantry_obstacle"):
-            self._leave_out(report, report.gantry_obstacle)
-        elif hasattr(report, "gantry_outline"):
-            self._passed.append(report)
+        if report.when == "teardown":
+            self._endings[report.nodeid] = report
+
+    def _explorable(self) -> list[pytest.TestReport]:
+        """Notes why the other tests are left out."""
+        reports = []
+        for report in self._endings.values():
+            if report.nodeid in self._unfit:
+                self._leave_out(report, "failed or skipped")
+            elif hasattr(report, "gantry_obstacle"):
+                self._leave_out(report, report.gantry_obstacle)
+            elif hasattr(report, "gantry_outline"):
+                reports.append(report)
+        return reports
 
     def _leave_out(self, report: pytest.TestReport, reason: str) -> None:
         self._summary.notes[f"Not explored: {reason}"].append(report.nodeid)
@@ -120,7 +127,9 @@ class Suite:
     def pytest_runtestloop(self, session: pytest.Session) -> Generator[None, object, object]:
         outcome = yield
         chosen: dict[str, pytest.TestReport] = {}
-        for report in sorted(self._passed, key=lambda each: (each.location[0], each.location[1] or 0, each.nodeid)):
+        for report in sorted(
+            self._explorable(), key=lambda each: (each.location[0], each.location[1] or 0, each.nodeid)
+        ):
             if chosen.setdefault(report.gantry_outline["sequence"], report) is not report:
                 self._leave_out(report, "the same calls as an explored test")
         if chosen:

@@ -26,7 +26,8 @@ class Summary:
         return report
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
-        if members := getattr(report, "gantry_result", None):
+        # pytest-rerunfailures gives another outcome to a run that it repeats.
+        if (members := getattr(report, "gantry_result", None)) and (report.passed or report.failed or report.skipped):
             self.results.append(Result(**members))
             for note in dict.fromkeys(self.results[-1].notes):
                 self.notes[note].append(report.nodeid)

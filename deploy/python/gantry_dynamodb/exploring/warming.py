@@ -6,6 +6,7 @@ import importlib
 import inspect
 import os
 import random
+import sys
 import time
 from types import SimpleNamespace
 from typing import Any
@@ -15,6 +16,8 @@ import botocore.hooks
 import botocore.session
 import pytest
 from botocore.loaders import JSONFileLoader, Loader
+
+from .origins import package_of
 
 RETRY_PAUSE_SECONDS_MAX = 0.025
 
@@ -78,7 +81,8 @@ def keep_seeds(patch: pytest.MonkeyPatch) -> None:
 
     def choose(a: Any = None, version: int = 2) -> None:
         nonlocal is_chosen
-        is_chosen = a is not None
+        # With this plugin's seed, two copies would draw the same ids, which they never do in production.
+        is_chosen = a is not None and package_of(sys._getframe(1)) != "pytest_randomly"
         seed(a, version)
 
     def save() -> None:

@@ -5,7 +5,6 @@ import os
 import shutil
 import socket
 import sys
-import threading
 import traceback
 from collections.abc import Callable
 from pathlib import Path
@@ -19,6 +18,7 @@ from . import warming
 from .forks import ForkServer, Order, end_fork
 from .job import FOLDER_VARIABLE, Job, address_of
 from .runs import RestartingRun, WholeRun, follow
+from .threads import Threads
 
 # JSON, for the arguments of `Worker`.
 VARIABLE = "GANTRY_PYTEST_WORKER"
@@ -39,6 +39,7 @@ class Worker:
         self._order = Order(**order, channel=self._socket) if order else None
         self._environment = dict(os.environ)
         self._has_called = False
+        self._threads = Threads()
         router.fall_back(Route.fresh(Cluster(Path(data))), always=True)
         router.watcher = self._watch_import
         warming.before_imports()
@@ -54,13 +55,18 @@ class Worker:
         files = json.loads((self._folder / "files.json").read_text())
         config.args = [job_of(self._order).test] if self._order else files
 
+    @pytest.hookimpl(tryfirst=True, optionalhook=True)
+    def pytest_timeout_set_timer(self) -> bool:
+        """A marker of pytest-timeout would end a test that waits for its restarts. `gantry explore` limits each run."""
+        return True
+
     @pytest.hookimpl(tryfirst=True)
     def pytest_runtestloop(self, session: pytest.Session) -> bool:
         tests = {address_of(test): test for test in session.items}
         if self._order:
             self._run(self._order, tests)
         # A fork would lack the threads and the tables that the imports have made.
-        can_fork = threading.active_count() == 1 and not self._has_called
+        can_fork = not self._threads.of_tests() and not self._has_called
         if not can_fork:
             (self._folder / UNFORKED_FILE).touch()
         warming.after_imports()
@@ -82,7 +88,7 @@ class Worker:
                 if order is not self._order:
                     follow(order, self._router)
                 kind = RestartingRun if order.kind == "prepare" else WholeRun
-                kind(order, job, tests[job.test], self._router).run()
+                kind(order, job, tests[job.test], self._router, self._threads).run()
         except BaseException:
             traceback.print_exc()
         finally:
