@@ -1,8 +1,11 @@
 """A small application for drills: it counts in one item. Its client is configured by the environment alone."""
 
+import contextlib
+import gzip
 import http.server
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import boto3
@@ -33,11 +36,46 @@ def count() -> None:
 
 
 def overwrite() -> None:
-    """Is safe to repeat, and outlasts eight errors in a row."""
-    client = boto3.client("dynamodb", config=Config(retries={"total_max_attempts": 12}))
+    """Is safe to repeat."""
     for number in range(100):
-        client.put_item(TableName="counter", Item={"id": {"S": "visits"}, "n": {"N": str(number)}})
+        CLIENT.put_item(TableName="counter", Item={"id": {"S": "visits"}, "n": {"N": str(number)}})
         time.sleep(0.05)
+
+
+def crowd() -> None:
+    """Threads share one retry quota. Half of their writes fail a condition, which gives no tokens back."""
+
+    def put_twice(number: int) -> None:
+        item = {"id": {"S": str(number)}}
+        CLIENT.put_item(TableName="counter", Item=item)
+        with contextlib.suppress(CLIENT.exceptions.ConditionalCheckFailedException):
+            CLIENT.put_item(TableName="counter", Item=item, ConditionExpression="attribute_not_exists(id)")
+
+    with ThreadPoolExecutor(8) as pool:
+        list(pool.map(put_twice, range(500)))
+
+
+def hammer() -> None:
+    """Retries by itself, without a pause."""
+    client = boto3.client("dynamodb", config=Config(retries={"total_max_attempts": 1}))
+    for number in range(50):
+        while True:
+            with contextlib.suppress(client.exceptions.ProvisionedThroughputExceededException):
+                client.put_item(TableName="counter", Item={"id": {"S": str(number)}})
+                break
+        time.sleep(0.1)
+
+
+def packed() -> None:
+    """Adds once, with the `Content-Encoding` of its argument."""
+
+    def pack(params: dict[str, Any], **_: object) -> None:
+        params["headers"]["Content-Encoding"] = sys.argv[2]
+        if "gzip" in sys.argv[2]:
+            params["body"] = gzip.compress(params["body"])
+
+    CLIENT.meta.events.register("before-call.dynamodb", pack)
+    add()
 
 
 def persist() -> None:
@@ -71,4 +109,4 @@ def serve() -> None:
 
 
 if __name__ == "__main__":
-    {job.__name__: job for job in (create, add, count, overwrite, persist, hurry, serve)}[sys.argv[1]]()
+    {job.__name__: job for job in (create, add, count, overwrite, crowd, hammer, packed, persist, hurry, serve)}[sys.argv[1]]()

@@ -153,6 +153,23 @@ def test_a_rule_that_fits_only_the_ledger_proves_nothing(data: str, tmp_path: Pa
     assert (status, report["verdict"], report["faults"][0]["proven"]) == (99, "invalid", False), said
 
 
+@pytest.mark.parametrize("error", ["ThrottlingException", "ARCHIVED"])
+def test_a_rule_for_a_mistyped_table_proves_nothing(data: str, tmp_path: Path, error: str) -> None:
+    step = {"at": "0s", "fault": "errors", "rule": {"error": error, "table": "Counter"}, "duration": "1s"}
+    status, report, said = drill(written(tmp_path, timeline=[step]), "--data", data, "--", *COUNTER, "count")
+    assert (status, report["verdict"]) == (99, "invalid"), said
+    assert "has no table 'Counter'; did you mean 'counter'?" in said
+
+
+@pytest.mark.parametrize("coding", ["amz-1.0", "gzip"])
+def test_an_encoded_request_is_served_and_judged(data: str, coding: str) -> None:
+    rule = [BINARY, "cluster", "errors", "add", "error-after", "--operation=UpdateItem", "--calls=1", "--data", data]
+    line = f"{shlex.join(rule)} && {shlex.join([*COUNTER, 'packed', coding])}"
+    _, report, said = drill("--observe", "--data", data, "--", "sh", "-c", line)
+    assert "failure" not in report["runs"][0], said
+    assert "repeated-write" in {found["kind"] for found in report["application"]["findings"]}, said
+
+
 def test_a_node_that_is_added_again_is_named(data: str, tmp_path: Path) -> None:
     file = written(tmp_path, timeline=[{"at": "0s", "fault": "add", "target": "n1"}])
     words = [BINARY, "drill", file, "--data", data, "--hold"]

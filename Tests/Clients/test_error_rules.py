@@ -8,6 +8,7 @@ import urllib.error
 
 import botocore.exceptions
 import pytest
+from clusters import attempt
 from emulation import code, create, item, iterators, mark, outcome, started, stored, without
 from waiting import until
 
@@ -53,6 +54,21 @@ def test_calls_are_counted_once_for_all_loops_and_coordinators(cluster, client, 
     assert (listed["injected"], listed["active"], listed["durationMs"]) == (3, False, 600_000)
     assert cluster.command("errors", "heal", rule["id"])["rules"] == [listed]
     assert cluster.admin("/errors", at=1) == {"rules": []}
+
+
+def test_a_missing_table_gets_a_warning_with_the_nearest_name(cluster, client, table):
+    def said(name):
+        done = attempt("cluster", "errors", "add", "ThrottlingException", "--table", name, "--data", cluster.data)
+        assert done.returncode == 0
+        return done.stderr
+
+    assert f"warning: us-east-1 has no table '{table.upper()}'; did you mean '{table}'?" in said(table.upper())
+    assert said(table) == ""
+
+
+def test_a_rule_with_attempts_lets_the_retry_pass(cluster, client, table):
+    cluster.command("errors", "add", "InternalServerError", "--attempts", "2")
+    assert [code(put(client, table)) is None for _ in range(6)] == [False, False, True] * 2
 
 
 def test_a_rule_chooses_by_table_key_and_access_key(cluster, client, table):
@@ -236,6 +252,8 @@ def test_an_iterator_stays_expired(cluster, client, table):
         ({"seed": -1}, "'seed' takes a whole number from"),
         ({"operation": ","}, "names no operation"),
         ({"operation": "ListTables", "table": "abc"}, "can never match"),
+        ({"error": "delay", "attempts": 1}, "needs an error's name"),
+        ({"error": "SlowDown", "attempts": 1}, "only to calls of DynamoDB"),
         ({"delayMs": 10}, "needs the error delay"),
         ({"keyPrefix": "x" * 3000}, "at most"),
         ({"keyPrefix": "a", "operation": "Scan"}, "can never match"),

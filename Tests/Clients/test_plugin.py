@@ -153,6 +153,20 @@ def test_a_failed_test_shows_that_the_machine_was_busy(project: Project) -> None
     assert "gantry: kill n1: the machine was busy" in project.run(*PYTEST, "test_it.py", status=1)
 
 
+def test_a_rule_that_never_fires_fails_its_test(project: Project) -> None:
+    project.write(
+        "import shop\ndef test_typo(gantry):\n shop.create()\n with gantry.errors(table='Orders'): shop.order('1')\n"
+        "def test_idle(gantry): gantry.errors(operation='Query')\n"
+        "def test_state(gantry): gantry.errors('ARCHIVED', table='absent')\n"
+        "def test_later_table(gantry):\n gantry.errors(table='orders', calls=1)\n shop.create()\n"
+        "def test_optional(gantry): gantry.errors(required=False)"
+    )
+    output: str = project.run(*PYTEST, "-Werror", "test_it.py", status=1)
+    assert "changed no call: us-east-1 has no table 'Orders'; did you mean 'orders'?" in output, output
+    assert re.findall(r"FAILED \S+::(\w+)", output) == ["test_typo", "test_idle", "test_state"]
+    assert "3 failed, 2 passed" in output
+
+
 def test_a_wrong_topology_is_explained(project: Project) -> None:
     project.write("def test(gantry): pass")
     output: str = project.run(*PYTEST, "--gantry-topology=absent.yaml", status=1)

@@ -80,6 +80,7 @@ func instant(ms: UInt64) -> Instant { Instant(nanoseconds: ms * 1_000_000) }
 
   @Test(arguments: [
     "{error: delay, delayMs: 5, operation: 'Query, Scan', share: 0.00001, calls: 2, durationMs: 9, seed: 0}",
+    "{error: error-after, attempts: 2}",
     #"{error: partial-batch, itemShare: 1, table: abc, region: r, keyPrefix: "\"\\\n😀", accessKey: "null"}"#,
   ])
   func aRuleIsReadBackFromItsJSON(text: String) throws { #expect(try rule(rule(text).json) == rule(text)) }

@@ -8,6 +8,7 @@ timeline:
       error: disconnect-after
       operation: PutItem,UpdateItem,DeleteItem,BatchWriteItem,TransactWriteItems,ExecuteStatement,BatchExecuteStatement,ExecuteTransaction
       share: 0.2
+      attempts: 1
     duration: 12s
 expect:
   findings_max: 0

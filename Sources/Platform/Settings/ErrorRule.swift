@@ -10,6 +10,8 @@ public struct ErrorRule: Hashable, Sendable, CustomStringConvertible {
   public var accessKey: String?
   public var share: Double
   public var calls: Int?
+  /// If set, the rule changes only so many attempts of one call, and none after which an SDK would give up.
+  public var attempts: Int?
   public var durationMs: Int?
   public var seed: Int
   public var delayMs: Int
@@ -27,6 +29,9 @@ public struct ErrorRule: Hashable, Sendable, CustomStringConvertible {
     SettingKey("accessKey", .text("an access key id"), default: "all", "Only calls that are signed with this key."),
     SettingKey("share", .decimal(unit: "", 0...1), default: "1", "The share of the calls that are changed."),
     SettingKey("calls", .integer(unit: "calls", 1...1_000_000_000), default: "none", "Ends after this many changes."),
+    SettingKey(
+      "attempts", .integer(unit: "attempts", 1...100), default: "all",
+      "Fails only so many attempts of one call, and never makes an SDK give up."),
     SettingKey("durationMs", .integer(unit: "milliseconds", 1...604_800_000), default: "none", "Ends after this time."),
     SettingKey("seed", .integer(unit: "", 0...Int.max), default: "1", "The same seed picks the same calls."),
     SettingKey(
@@ -67,6 +72,7 @@ public struct ErrorRule: Hashable, Sendable, CustomStringConvertible {
     accessKey = try text("accessKey")
     share = try section.decimal("share")
     calls = try number("calls")
+    attempts = try number("attempts")
     durationMs = try number("durationMs")
     seed = try section.integer("seed")
     delayMs = try section.integer("delayMs")
@@ -108,6 +114,9 @@ public struct ErrorRule: Hashable, Sendable, CustomStringConvertible {
     if section.has("itemShare"), effect != .partialBatch {
       throw section.refusal(of: "itemShare", "needs the error partial-batch")
     }
+    if attempts != nil, ![nil, .disconnectBefore, .disconnectAfter, .errorAfter].contains(effect) {
+      throw section.refusal(of: "attempts", "needs an error's name, disconnect-before, disconnect-after or error-after")
+    }
     guard json.utf8.count <= Self.jsonBytesMax else {
       throw SettingsError(file: section.file, line: section.line, "a rule takes at most \(Self.jsonBytesMax) bytes")
     }
@@ -123,6 +132,7 @@ public struct ErrorRule: Hashable, Sendable, CustomStringConvertible {
     for case (let name, let text?) in texts { members.append("\"\(name)\": \(SettingsValue.quoted(text))") }
     members.append("\"share\": \(share), \"seed\": \(seed)")
     if let calls { members.append("\"calls\": \(calls)") }
+    if let attempts { members.append("\"attempts\": \(attempts)") }
     if let durationMs { members.append("\"durationMs\": \(durationMs)") }
     if effect?.takesTime == true { members.append("\"delayMs\": \(delayMs)") }
     if effect == .partialBatch { members.append("\"itemShare\": \(itemShare)") }
@@ -141,6 +151,7 @@ public struct ErrorRule: Hashable, Sendable, CustomStringConvertible {
     if let region { text += " in \(region)" }
     if let keyPrefix { text += ", key prefix \(SettingsValue.quoted(keyPrefix))" }
     if let accessKey { text += ", access key \(SettingsValue.quoted(accessKey))" }
+    if let attempts { text += attempts == 1 ? ", first attempts only" : ", up to \(attempts) attempts of each" }
     if let calls { text += calls == 1 ? ", once" : ", \(calls) times" }
     if let durationMs { text += ", during \(durationMs) ms" }
     return text

@@ -12,7 +12,8 @@ extension ErrorRule {
 
   func checkState(_ section: SettingsSection) throws(SettingsError) {
     guard let state else { return }
-    if let key = ["operation", "keyPrefix", "calls"].first(where: { section.has($0) }) ?? (share < 1 ? "share" : nil) {
+    let keysOfCalls = ["operation", "keyPrefix", "calls", "attempts"]
+    if let key = keysOfCalls.first(where: { section.has($0) }) ?? (share < 1 ? "share" : nil) {
       throw section.refusal(of: key, "cannot be used with \(error), which is a state of whole tables")
     }
     if state == .regionDisabled, region == nil { throw section.refusal(of: "region", "must be given for \(error)") }

@@ -58,9 +58,9 @@ public final class Interceptor: CallInterceptor {
     let always = [log.route, directory.route, insights.route, capacity?.route, replicated?.route].compactMap { $0 }
     guard settings.enableFaults else { return always }
     let regions: [String] = settings.regions.isEmpty ? [settings.region] : settings.regions.map(\.name)
-    return always + ErrorRoutes(rules: rules, stops: stops, regions: regions).all + rules.routes + [
-      history.route, stops.route,
-    ]
+    let tableCheck = RuleTableCheck(directory: directory, settings: settings)
+    let errors = ErrorRoutes(rules: rules, stops: stops, regions: regions, tableCheck: tableCheck)
+    return always + errors.all + rules.routes + [history.route, stops.route]
   }
 
   /// Learns the rules of the other coordinators. Call it when the admin port listens, so that no new rule is missed.

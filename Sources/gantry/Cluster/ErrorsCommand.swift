@@ -25,9 +25,9 @@ struct AddErrorsCommand: AsyncParsableCommand {
     discussion: """
       Changed answers have the header x-gantry-injected.
       Examples:
-        gantry cluster errors add ThrottlingException --share 0.1 --seed 7
+        gantry cluster errors add ThrottlingException --share 0.1 --attempts 1
         gantry cluster errors add disconnect-after --operation UpdateItem --calls 1
-        gantry cluster errors add stale-read --table Orders --duration 30s
+        gantry cluster errors add stale-read --table orders --duration 30s
         gantry cluster errors add REGION_DISABLED --region eu-west-1
         gantry cluster errors add SlowDown --operation PutObject --calls 2
       """)
@@ -45,6 +45,7 @@ struct AddErrorsCommand: AsyncParsableCommand {
   @Option(help: "Only calls that are signed with this access key id.") var accessKey: String?
   @Option(help: "The share of these calls that is changed, at most 1. (default: 1)") var share: Double?
   @Option(help: "End after changing this many calls.") var calls: Int?
+  @Option(help: "Fail only so many attempts of one call, and never make an SDK give up.") var attempts: Int?
   @Option(help: "End after this time, such as 500ms, 30s or 5m.") var duration: String?
   @Option(help: "The same seed picks the same calls. (default: 1)") var seed: Int?
   @Option(help: "The time of delay, stale-read, index-lag and kinesis-reorder. (default: 1000)") var delayMs: Int?
@@ -56,6 +57,7 @@ struct AddErrorsCommand: AsyncParsableCommand {
     let commands: ErrorCommands = ErrorCommands(try options.folder())
     let state: ErrorRuleState = try await commands.add(rule)
     Terminal.print(options.json ? state.json + "\n" : "added rule \(state.id): \(state.rule)")
+    if let warning: String = state.warning { Terminal.note("warning: \(warning)") }
   }
 
   private func parsedRule() throws -> ErrorRule {
@@ -66,6 +68,7 @@ struct AddErrorsCommand: AsyncParsableCommand {
     let numbers: [(StaticString, String?)] = [
       ("share", share?.description), ("calls", calls?.description), ("durationMs", try durationMs()?.description),
       ("seed", seed?.description), ("delayMs", delayMs?.description), ("itemShare", itemShare?.description),
+      ("attempts", attempts?.description),
     ]
     var writer: JSONWriter = JSONWriter()
     writer.beginObject()

@@ -120,7 +120,7 @@ def test_errors_end_with_their_block_or_their_test(orders: None, gantry: Gantry)
             shop.order("a", shop.impatient)
     shop.order("a", shop.impatient)
     assert (rule.matched, rule.injected) == (1, 1)
-    gantry.errors()
+    gantry.errors(required=False)
 
 
 def test_mistakes_are_named(gantry: Gantry) -> None:
@@ -158,7 +158,7 @@ def test_a_fault_keeps_counts_and_variables(orders: None, gantry: Gantry, monkey
 def test_counts_outlive_a_forgotten_rule(orders: None, gantry: Gantry) -> None:
     first: ErrorRule = gantry.errors("delay", operation="PutItem", delay_ms=1, calls=1)
     shop.order("1")
-    gantry.errors(operation="Query")
+    gantry.errors(operation="Query", required=False)
     # As a cluster does when its 256 places are taken.
     admin: str = coordinators(gantry)[0]["admin"]
     urllib.request.urlopen(f"http://{admin}/errors/heal", json.dumps({"id": first.id}).encode()).close()

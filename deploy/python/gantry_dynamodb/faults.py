@@ -39,11 +39,17 @@ class Fault:
 class ErrorRule:
     """A rule for errors on demand. Its counts stay readable after `heal`."""
 
-    def __init__(self, cluster: Cluster, rule: dict[str, Any]) -> None:
+    def __init__(self, cluster: Cluster, rule: dict[str, Any], is_required: bool) -> None:
         self._cluster: Cluster = cluster
         self._state: dict[str, Any] = cluster.admin("/errors", rule)
         self._is_healed: bool = False
         self.id: str = self._state["id"]
+        self._warning: str | None = self._state.get("warning")
+        # A failure state, such as REGION_DISABLED, also stops replication, which no call needs to notice.
+        is_state: bool = self._state["error"].isupper()
+        self._must_fire: bool = is_required and (not is_state or self._warning is not None)
+        if self._warning:
+            print(f"gantry: warning: {self._warning}", file=sys.stderr)
 
     @property
     def matched(self) -> int:
@@ -54,6 +60,13 @@ class ErrorRule:
     def injected(self) -> int:
         """The number of calls that the rule changed."""
         return self._count("injected")
+
+    def complaint(self) -> str | None:
+        """Why the test has not shown what this rule was added for."""
+        if not self._must_fire or self.injected:
+            return None
+        cause: str = self._warning or f"it chose from {self.matched} calls"
+        return f"the rule for {self._state['error']} changed no call: {cause}"
 
     def heal(self) -> None:
         if not self._is_healed:

@@ -98,6 +98,15 @@ def pytest_fixture_setup(request: pytest.FixtureRequest) -> Generator[None, obje
             request.addfinalizer(lambda: router.use(route))
 
 
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_call(item: pytest.Item) -> Generator[None, None, None]:
+    """A test that never met its errors has not shown that it survives them."""
+    yield
+    if GANTRY in item.stash and (complaints := item.stash[GANTRY]._complaints()):
+        advice: str = "If a rule need not fire, give `errors` the keyword required=False."
+        pytest.fail("\n".join([*(f"INVALID  {complaint}" for complaint in complaints), advice]), pytrace=False)
+
+
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_teardown(item: pytest.Item) -> None:
     # The newest finalizer runs first, so the user's fixtures clean up in a healthy cluster.

@@ -60,12 +60,17 @@ class Gantry(Access):
         key_prefix: str | None = None,
         share: float | None = None,
         calls: int | None = None,
+        attempts: int | None = None,
         duration_ms: int | None = None,
         seed: int | None = None,
         delay_ms: int | None = None,
         item_share: float | None = None,
+        required: bool = True,
     ) -> ErrorRule:
-        """Changes this test's matching calls. docs/testing/errors-on-demand.md explains the kinds and the defaults."""
+        """Changes this test's matching calls. docs/testing/errors-on-demand.md explains the kinds and the defaults.
+
+        The test fails if a `required` rule has changed no call by its end.
+        """
         members: dict[str, Any] = {
             "error": error,
             "operation": operation if operation is None or isinstance(operation, str) else ",".join(operation),
@@ -75,6 +80,7 @@ class Gantry(Access):
             "accessKey": self.access_key,
             "share": share,
             "calls": calls,
+            "attempts": attempts,
             "durationMs": duration_ms,
             "seed": seed,
             "delayMs": delay_ms,
@@ -84,12 +90,15 @@ class Gantry(Access):
         self._has_caused_failures = True
         # A full cluster forgets a rule that has ended, with its counts, to make room.
         ErrorRule.collect(self._cluster, self._rules)
-        self._rules.append(self._in_force.enter_context(ErrorRule(self._cluster, rule)))
+        self._rules.append(self._in_force.enter_context(ErrorRule(self._cluster, rule, required)))
         return self._rules[-1]
 
     def heal(self) -> None:
         """Ends all faults and rules of this test, the newest first. One failure does not stop the others."""
         self._in_force.close()
+
+    def _complaints(self) -> list[str]:
+        return [complaint for rule in self._rules if (complaint := rule.complaint())]
 
     def _reroute(self) -> None:
         self._cluster.choose_coordinator()

@@ -12,6 +12,8 @@ public struct ErrorRuleState: Equatable, Sendable {
   public let matched: Int
   /// Calls that it changed.
   public let injected: Int
+  /// Why a rule that was just added may never change a call.
+  public let warning: String?
   /// As the coordinator sent it.
   public let json: String
 
@@ -27,6 +29,7 @@ public struct ErrorRuleState: Equatable, Sendable {
     isActive = answer["active"]?.bool ?? false
     matched = answer["matched"]?.integer ?? 0
     injected = answer["injected"]?.integer ?? 0
+    warning = answer["warning"]?.text
     json = answer.compact
   }
 

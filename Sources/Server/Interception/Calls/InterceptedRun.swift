@@ -206,6 +206,7 @@ final class InterceptedRun: CallTarget {
     if isSlow { marks.insert("delay; setting=slowCallShare", at: 0) }
     if !marks.isEmpty { answer.headers.append((HTTPAnswer.injectedHeader, marks.joined(separator: ", "))) }
     log(answer)
+    settleRetries(after: answer)
     guard !changes.isEmpty else { return call.reply(answer) }
     // The client's next read may go to another coordinator.
     after { [interceptor, changes] in

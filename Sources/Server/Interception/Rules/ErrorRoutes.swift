@@ -16,6 +16,7 @@ struct ErrorRoutes: Sendable {
   let rules: SharedRules
   let stops: ReplicationStops
   let regions: [String]
+  let tableCheck: RuleTableCheck
 
   var all: [AdminServer.Route] {
     [
@@ -45,6 +46,9 @@ struct ErrorRoutes: Sendable {
     if let fault: String = rule.operationFault { throw section.refusal(of: "operation", fault) }
     if let fault: String = rule.tableFault { throw section.refusal(of: "table", fault) }
     if let fault: String = rule.keyPrefixFault { throw section.refusal(of: "keyPrefix", fault) }
+    if rule.attempts != nil, rule.isAboutService {
+      throw section.refusal(of: "attempts", "applies only to calls of DynamoDB; use 'calls'")
+    }
     if let region: String = rule.region, !regions.contains(region) {
       throw section.refusal(of: "region", "must be one of \(regions.joined(separator: ", "))")
     }
@@ -55,7 +59,8 @@ struct ErrorRoutes: Sendable {
     await rules.exchange()
     if rule.state != nil { await stops.announceEverywhere() }
     if rule.isAboutService { try await TaskTimer.sleep(for: .milliseconds(AccessVerdict.generalMs)) }
-    return json
+    guard let warning: String = await tableCheck.warning(about: rule) else { return json }
+    return "\(json.dropLast()), \"warning\": \(JSONValue.text(warning).compact)}"
   }
 
   private func list() async -> String {

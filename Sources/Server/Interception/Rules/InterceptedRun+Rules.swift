@@ -39,7 +39,7 @@ extension InterceptedRun {
     var rest: ArraySlice<RuleEntry> = candidates
     while replacement == nil, let entry: RuleEntry = rest.popFirst() {
       guard matches(entry.rule), canChange(entry), matchedRules.insert(entry.id).inserted,
-        let seed: UInt64 = interceptor.rules.withBook({ $0.draw(entry.id, at: $1) })
+        let seed: UInt64 = draw(entry)
       else { continue }
       return claim(entry) { [self, rest] isGranted in
         guard isGranted else { return consider(rest, done) }
@@ -49,6 +49,21 @@ extension InterceptedRun {
       }
     }
     done()
+  }
+
+  private var attempt: CallAttempt { CallAttempt(body: call.body, header: call.header) }
+
+  private func draw(_ entry: RuleEntry) -> UInt64? {
+    guard entry.rule.attempts != nil else { return interceptor.rules.withBook { $0.draw(entry.id, at: $1) } }
+    let attempt: CallAttempt = attempt
+    return interceptor.rules.withBook { $0.draw(entry.id, for: attempt, at: $1) }
+  }
+
+  /// Tells the rules with `attempts` if the call has succeeded.
+  func settleRetries(after answer: HTTPAnswer) {
+    guard replacement == nil, answer.status == 200, rules.contains(where: { $0.rule.attempts != nil }) else { return }
+    let attempt: CallAttempt = attempt
+    interceptor.rules.withBook { book, _ in book.noteSuccess(of: attempt) }
   }
 
   private func matches(_ rule: ErrorRule) -> Bool {

@@ -46,6 +46,19 @@ struct RuleBook: Sendable {
     return Double(drawn >> 11) * 0x1p-53 < entries[index].rule.share ? drawn : nil
   }
 
+  /// Like ``draw(_:at:)``, but passes over an attempt that the rule's `attempts` spares.
+  mutating func draw(_ id: String, for attempt: CallAttempt, at now: Instant) -> UInt64? {
+    guard let index: Int = index(of: id), let attemptsMax: Int = entries[index].rule.attempts,
+      entries[index].debt.allowsFailure(of: attempt, attemptsMax: attemptsMax), let drawn: UInt64 = draw(id, at: now)
+    else { return nil }
+    entries[index].debt.noteFailure(of: attempt)
+    return drawn
+  }
+
+  mutating func noteSuccess(of attempt: CallAttempt) {
+    for index in entries.indices { entries[index].debt.noteSuccess(of: attempt) }
+  }
+
   /// Uses up one of the rule's `calls`. Only the owner can.
   mutating func grant(_ id: String, at now: Instant) -> Bool {
     guard let index: Int = index(of: id), entries[index].owner == life, entries[index].isActive(at: now) else {

@@ -28,6 +28,8 @@ struct RuleEntry: Sendable {
   var granted: Int = 0
   /// Not shared.
   var random: SeededRandom
+  /// For a rule with `attempts`. Not shared.
+  var debt = RetryDebt()
 
   init(id: String, rule: ErrorRule, owner: CoordinatorLife, position: UInt32, knownSince: Instant, endsAt: Instant) {
     self.id = id

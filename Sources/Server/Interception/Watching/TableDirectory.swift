@@ -49,6 +49,20 @@ final class TableDirectory: Sendable {
     }
   }
 
+  /// The stored names of this region's tables. Nil while the coordinator starts, or if it cannot refresh them.
+  func names(refreshed: Bool) async -> [String]? {
+    guard let host = host.withLock({ $0 }) else { return nil }
+    return await withCheckedContinuation { continuation in
+      host.eventLoop.execute {
+        guard refreshed else { return continuation.resume(returning: host.value.catalog.tables.map(\.name)) }
+        host.value.submit(.refreshCatalog) { outcome in
+          if case .failed = outcome { return continuation.resume(returning: nil) }
+          continuation.resume(returning: host.value.catalog.tables.map(\.name))
+        }
+      }
+    }
+  }
+
   /// The access key and region of a table; nil if they have not called since the start.
   func owner(of stored: String) -> String? {
     let prefix = String(stored.dropLast(TableSpace.shownName(stored).count))

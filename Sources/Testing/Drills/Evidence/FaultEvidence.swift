@@ -26,6 +26,8 @@ struct FaultEvidence: Sendable {
   var isNoticed = false
   /// For errors on demand: how many calls the rule changed. Nil if the coordinators no longer knew the rule.
   var changedCalls: Int?
+  /// For errors on demand: that the rule's table did not exist when the rule began.
+  var ruleWarning: String?
   /// For a flood: what came of its calls.
   var flood = FloodClients.Tally()
   /// When it was fully in force, and when its own step began to end it or the cluster had recovered from it.

@@ -7,10 +7,12 @@ internal import Topology
 final class DrillRules: Sendable {
   private let ids: Mutex<[ErrorRule: [String]]> = Mutex([:])
   private let changed: Mutex<[ErrorRule: Int]> = Mutex([:])
+  private let warnings: Mutex<[ErrorRule: String]> = Mutex([:])
 
   func add(_ rule: ErrorRule, in folder: DataFolder) async throws {
-    let id: String = try await ErrorCommands(folder).add(rule).id
-    ids.withLock { $0[rule, default: []].append(id) }
+    let state: ErrorRuleState = try await ErrorCommands(folder).add(rule)
+    ids.withLock { $0[rule, default: []].append(state.id) }
+    warnings.withLock { $0[rule] = state.warning }
   }
 
   /// Of equal rules it ends the oldest.
@@ -25,4 +27,6 @@ final class DrillRules: Sendable {
 
   /// Of a rule that has just ended; nil if somebody else had removed it.
   func changedCalls(of rule: ErrorRule) -> Int? { changed.withLock { $0[rule] } }
+
+  func warning(about rule: ErrorRule) -> String? { warnings.withLock { $0[rule] } }
 }

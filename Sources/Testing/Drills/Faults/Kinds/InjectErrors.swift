@@ -32,12 +32,15 @@ struct InjectErrors: DrillFault {
 
   func complete(_ evidence: inout FaultEvidence, from cluster: DrilledCluster) {
     evidence.changedCalls = cluster.rules.changedCalls(of: rule)
+    evidence.ruleWarning = cluster.rules.warning(about: rule)
   }
 
   func flaw(in evidence: FaultEvidence) -> String? {
     guard let changed = evidence.changedCalls else { return "the rule of '\(text)' was gone before its time" }
+    if changed > 0 { return nil }
+    if let warning = evidence.ruleWarning { return "'\(text)' changed no call: \(warning)" }
     // A state also stops replication, which no call needs to notice.
-    return changed > 0 || rule.state != nil ? nil : "'\(text)' changed no call"
+    return rule.state != nil ? nil : "'\(text)' changed no call"
   }
 
   /// A call that uses no item or stream counts only if the rule names its operation.
