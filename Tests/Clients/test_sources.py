@@ -23,7 +23,7 @@ def test_every_test_belongs_to_an_area() -> None:
     listed = " ".join(re.findall(r"^\w+:(.*)", (tests / "areas").read_text(), re.MULTILINE)).split()
     targets = {folder.name for folder in tests.glob("*Tests")}
     files = {file.stem.removeprefix("test_") for file in tests.glob("Clients/test_*.py")}
-    phases = {"document_engines", "examples", "many_tables", "network", "ohif", "overload", "terraform", "upgrades"}
+    phases = {"document_engines", "examples", "many_tables", "network", "ohif", "overload", "plugin_neighbours", "terraform", "upgrades"}
     assert set(listed) == targets | files - phases, "Tests/areas is out of date"
 
 
