@@ -11,9 +11,9 @@ import Testing
     return book
   }
 
-  private func attempt(_ request: String?, id: Int) -> CallAttempt {
+  private func attempt(_ request: String?, id: Int) -> SDKAttempt {
     let headers = request.map { ["amz-sdk-request": $0, "amz-sdk-invocation-id": "\(id)"] } ?? [:]
-    return CallAttempt(body: Array("the same for all".utf8)) { headers[$0] }
+    return SDKAttempt(body: Array("the same for all".utf8)) { headers[$0] }
   }
 
   /// The model is an SDK in standard mode with 100 threads. Some of its calls end with a failed condition.

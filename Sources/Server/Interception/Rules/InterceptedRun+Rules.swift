@@ -51,18 +51,18 @@ extension InterceptedRun {
     done()
   }
 
-  private var attempt: CallAttempt { CallAttempt(body: call.body, header: call.header) }
+  private var attempt: SDKAttempt { SDKAttempt(body: call.body, header: call.header) }
 
   private func draw(_ entry: RuleEntry) -> UInt64? {
     guard entry.rule.attempts != nil else { return interceptor.rules.withBook { $0.draw(entry.id, at: $1) } }
-    let attempt: CallAttempt = attempt
+    let attempt: SDKAttempt = attempt
     return interceptor.rules.withBook { $0.draw(entry.id, for: attempt, at: $1) }
   }
 
   /// Tells the rules with `attempts` if the call has succeeded.
   func settleRetries(after answer: HTTPAnswer) {
     guard replacement == nil, answer.status == 200, rules.contains(where: { $0.rule.attempts != nil }) else { return }
-    let attempt: CallAttempt = attempt
+    let attempt: SDKAttempt = attempt
     interceptor.rules.withBook { book, _ in book.noteSuccess(of: attempt) }
   }
 

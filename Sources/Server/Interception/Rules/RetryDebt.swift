@@ -16,17 +16,17 @@ struct RetryDebt: Sendable {
   /// The failed attempts of each call that has not succeeded yet. It has at most ``retriesMax`` entries.
   private var failures: [UInt64: Int] = [:]
 
-  func allowsFailure(of attempt: CallAttempt, attemptsMax: Int) -> Bool {
+  func allowsFailure(of attempt: SDKAttempt, attemptsMax: Int) -> Bool {
     let number = max(attempt.number, failures[attempt.call, default: 0] + 1)
     return number <= attemptsMax && !attempt.isLast && retries < Self.retriesMax
   }
 
-  mutating func noteFailure(of attempt: CallAttempt) {
+  mutating func noteFailure(of attempt: SDKAttempt) {
     failures[attempt.call, default: 0] += 1
     retries += 1
   }
 
-  mutating func noteSuccess(of attempt: CallAttempt) {
+  mutating func noteSuccess(of attempt: SDKAttempt) {
     if failures.removeValue(forKey: attempt.call) != nil { retries -= 1 }
   }
 }

@@ -47,7 +47,7 @@ struct RuleBook: Sendable {
   }
 
   /// Like ``draw(_:at:)``, but passes over an attempt that the rule's `attempts` spares.
-  mutating func draw(_ id: String, for attempt: CallAttempt, at now: Instant) -> UInt64? {
+  mutating func draw(_ id: String, for attempt: SDKAttempt, at now: Instant) -> UInt64? {
     guard let index: Int = index(of: id), let attemptsMax: Int = entries[index].rule.attempts,
       entries[index].debt.allowsFailure(of: attempt, attemptsMax: attemptsMax), let drawn: UInt64 = draw(id, at: now)
     else { return nil }
@@ -55,7 +55,7 @@ struct RuleBook: Sendable {
     return drawn
   }
 
-  mutating func noteSuccess(of attempt: CallAttempt) {
+  mutating func noteSuccess(of attempt: SDKAttempt) {
     for index in entries.indices { entries[index].debt.noteSuccess(of: attempt) }
   }
 

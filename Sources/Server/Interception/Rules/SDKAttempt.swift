@@ -1,7 +1,7 @@
 import Bytes
 
 /// One attempt of a client's call, as the headers of its SDK describe it.
-struct CallAttempt: Equatable, Sendable {
+struct SDKAttempt: Equatable, Sendable {
   /// Equal for the attempts of one call.
   let call: UInt64
   /// From 1. It is 1 too if the client does not tell.
