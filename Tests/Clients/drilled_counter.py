@@ -44,11 +44,13 @@ def overwrite() -> None:
 
 def crowd() -> None:
     """Threads share one retry quota. Half of their writes fail a condition, which gives no tokens back."""
+    # botocore makes these classes at their first use, and threads would each make their own.
+    refusal = CLIENT.exceptions.ConditionalCheckFailedException
 
     def put_twice(number: int) -> None:
         item = {"id": {"S": str(number)}}
         CLIENT.put_item(TableName="counter", Item=item)
-        with contextlib.suppress(CLIENT.exceptions.ConditionalCheckFailedException):
+        with contextlib.suppress(refusal):
             CLIENT.put_item(TableName="counter", Item=item, ConditionExpression="attribute_not_exists(id)")
 
     with ThreadPoolExecutor(8) as pool:
