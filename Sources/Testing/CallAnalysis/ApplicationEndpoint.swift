@@ -6,21 +6,25 @@ internal import OS
 /// The address that a drill gives to the user's command: an HTTP proxy on loopback that outlives every coordinator,
 /// and sees every call.
 public final class ApplicationEndpoint: Sendable {
-  public let url: String
+  /// One for each instance.
+  package let urls: [String]
   private let group: MultiThreadedEventLoopGroup
-  private let listener: any Channel
+  private let listeners: [any Channel]
   private let proxy: NIOLoopBound<CallProxy>
 
-  private init(_ group: MultiThreadedEventLoopGroup, _ listener: any Channel, _ proxy: NIOLoopBound<CallProxy>) {
-    (self.group, self.listener, self.proxy) = (group, listener, proxy)
-    url = "http://127.0.0.1:\(listener.localAddress?.port ?? 0)"
+  private init(_ group: MultiThreadedEventLoopGroup, _ listeners: [any Channel], _ proxy: NIOLoopBound<CallProxy>) {
+    (self.group, self.listeners, self.proxy) = (group, listeners, proxy)
+    urls = listeners.map { "http://127.0.0.1:\($0.localAddress?.port ?? 0)" }
   }
+
+  public var url: String { urls[0] }
 
   /// Begins to listen.
   ///
   /// - Parameters:
   ///   - coordinators: a call goes to the region of its signature, or else to the region of the first coordinator.
   ///   - port: 0 takes a free one.
+  ///   - instances: so many copies of the command get a port each. Several need `port` 0.
   ///   - observes: false passes calls on without a record.
   ///   - showsKeys: whether findings name partition keys.
   ///   - explainsTail: whether the report says where the slowest calls spent their time.
@@ -28,7 +32,7 @@ public final class ApplicationEndpoint: Sendable {
   ///   - gate: answers the calls instead of the coordinators.
   ///   - witness: sees the calls instead of the report.
   package static func start(
-    over coordinators: [ProxiedCoordinator], port: Int = 0, observes: Bool = true, showsKeys: Bool = false,
+    over coordinators: [ProxiedCoordinator], port: Int = 0, instances: Int = 1, observes: Bool = true, showsKeys: Bool = false,
     explainsTail: Bool = false, isPrivate: Bool = false, gate: CallGate? = nil, witness: CallWitness? = nil
   ) async throws -> ApplicationEndpoint {
     // The second loop runs the detectors, so that no call waits for them.
@@ -39,15 +43,17 @@ public final class ApplicationEndpoint: Sendable {
       let proxy: NIOLoopBound<CallProxy> = try await loop.submit {
         let router: CallRouter = CallRouter(coordinators, loop)
         let recorder: CallRecorder = CallRecorder(router, judging: judging, showsKeys: showsKeys)
+        if instances > 1 { recorder.instanceLog = InstanceLog() }
         let proxy = CallProxy(router, recorder, observes: observes)
         (proxy.gate, proxy.witness) = (gate, witness)
         proxy.asksForTimings = explainsTail
         proxy.isPrivate = isPrivate
         return NIOLoopBound(proxy, eventLoop: loop)
       }.get()
-      let listener: any Channel = try await listen(proxy, loop, port: port)
+      var listeners: [any Channel] = []
+      for instance in 1...instances { listeners.append(try await listen(proxy, loop, port: port, instance: instance)) }
       loop.execute { proxy.value.router.startProbes() }
-      return ApplicationEndpoint(group, listener, proxy)
+      return ApplicationEndpoint(group, listeners, proxy)
     } catch {
       try? await group.shutdownGracefully()
       guard port != 0 else { throw error }
@@ -55,7 +61,7 @@ public final class ApplicationEndpoint: Sendable {
     }
   }
 
-  private static func listen(_ proxy: NIOLoopBound<CallProxy>, _ loop: any EventLoop, port: Int) async throws
+  private static func listen(_ proxy: NIOLoopBound<CallProxy>, _ loop: any EventLoop, port: Int, instance: Int) async throws
     -> any Channel
   {
     try await ServerBootstrap(group: loop)
@@ -64,7 +70,7 @@ public final class ApplicationEndpoint: Sendable {
       .childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
           try channel.pipeline.syncOperations.configureHTTPServerPipeline()
-          try channel.pipeline.syncOperations.addHandler(ApplicationConnection(proxy.value))
+          try channel.pipeline.syncOperations.addHandler(ApplicationConnection(proxy.value, instance: instance))
         }
       }
       .bind(host: "127.0.0.1", port: port).get()
@@ -72,7 +78,7 @@ public final class ApplicationEndpoint: Sendable {
 
   /// Sends the calls of its region to this coordinator whenever it is healthy, so that a fault in it meets the application.
   public func prefer(_ coordinator: String) {
-    listener.eventLoop.execute { self.proxy.value.router.prefer(coordinator) }
+    proxy.eventLoop.execute { self.proxy.value.router.prefer(coordinator) }
   }
 
   /// Passes the calls on without a record while `body` runs.
@@ -100,7 +106,7 @@ public final class ApplicationEndpoint: Sendable {
 
   /// Tells the detectors where to ask for the drill's faults, whose times count from the origin.
   package func learnFaults(since origin: ContinuousClock.Instant, from source: @escaping @Sendable () -> [KnownFault]) {
-    listener.eventLoop.execute { self.proxy.value.recorder.learnFaults(since: origin, from: source) }
+    proxy.eventLoop.execute { self.proxy.value.recorder.learnFaults(since: origin, from: source) }
   }
 
   /// Ends a run of the command. The next run neither repeats nor continues its calls.
@@ -108,10 +114,10 @@ public final class ApplicationEndpoint: Sendable {
   /// - Parameters:
   ///   - wasCutShort: the command did not end by itself, so it may have been about to send more.
   ///   - succeeded: whether it exited with 0. Nil if its status does not tell whether its work was done.
-  public func endRun(wasCutShort: Bool, succeeded: Bool? = nil) async {
+  public func endRun(of instance: Int = 1, wasCutShort: Bool, succeeded: Bool? = nil) async {
     await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
-      listener.eventLoop.execute {
-        self.proxy.value.recorder.endRun(wasCutShort: wasCutShort, succeeded: succeeded) { continuation.resume() }
+      proxy.eventLoop.execute {
+        self.proxy.value.recorder.endRun(of: instance, wasCutShort: wasCutShort, succeeded: succeeded) { continuation.resume() }
       }
     }
   }
@@ -131,10 +137,10 @@ public final class ApplicationEndpoint: Sendable {
   ///
   /// - Parameter origin: the report's times count from here.
   public func stop(origin: ContinuousClock.Instant) async -> ApplicationReport {
-    try? await listener.close()
+    for listener in listeners { try? await listener.close() }
     await onLoop { $0.closeConnections() }
     await endGatedCalls()
-    await endRun(wasCutShort: true)
+    for instance in 1...urls.count { await endRun(of: instance, wasCutShort: true) }
     let report: ApplicationReport = await onLoop { proxy in
       proxy.router.pool.stop()
       return proxy.recorder.report(origin: origin)
@@ -149,9 +155,9 @@ public final class ApplicationEndpoint: Sendable {
     for task in gated { await task.value }
   }
 
-  private func onLoop<Value: Sendable>(_ body: @escaping @Sendable (CallProxy) -> Value) async -> Value {
+  func onLoop<Value: Sendable>(_ body: @escaping @Sendable (CallProxy) -> Value) async -> Value {
     await withCheckedContinuation { (continuation: CheckedContinuation<Value, Never>) in
-      listener.eventLoop.execute { continuation.resume(returning: body(self.proxy.value)) }
+      proxy.eventLoop.execute { continuation.resume(returning: body(self.proxy.value)) }
     }
   }
 }

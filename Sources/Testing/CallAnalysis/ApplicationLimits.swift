@@ -37,6 +37,8 @@ enum ApplicationLimits {
 
   /// Attributes that the detectors of lost data judge together. A call counts as about twenty more.
   static let dataWeightMax = 1_000_000
+  /// The same for the judge of leases, which needs all calls at once. That is about 100,000 small writes.
+  static let instanceWeightMax = 2_000_000
   static let membersPerValueMax = 1_000
   static let innerPathsMax = 16
   static let namesPerItemMax = 64

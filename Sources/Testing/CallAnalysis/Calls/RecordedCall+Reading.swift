@@ -20,6 +20,7 @@ extension RecordedCall {
       globalIndexUnits = seen.globalIndexUnits ?? units * rows / (rows + 1)
     }
     (error, injected) = (seen.error, seen.injected)
+    instance = seen.instance
     readIdentity(seen)
     likeness = CallLikeness(seen, tables)
     hasFailedCondition = seen.hasFailedCondition

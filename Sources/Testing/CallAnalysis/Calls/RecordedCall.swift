@@ -36,6 +36,7 @@ struct RecordedCall: Sendable {
   var isOpaque: Bool = false
   /// The most that global indexes took of a write's `units`. They have partitions of their own.
   var globalIndexUnits: Double = 0
+  var instance = 1
   var error: String?
   var hasFailedCondition = false
   /// The `error` of each rule that changed the answer.

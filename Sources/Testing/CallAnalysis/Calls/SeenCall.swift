@@ -1,3 +1,4 @@
+internal import Client
 internal import Items
 internal import NIOHTTP1
 
@@ -12,7 +13,7 @@ struct SeenCall {
   let request: JSONValue
   let parts: [CallPart]
   let kind: CallKind
-  let fromSeconds: Double
+  var fromSeconds: Double
   var toSeconds: Double = 0
   private(set) var answer: JSONValue = .null
   private(set) var status: UInt?
@@ -28,6 +29,8 @@ struct SeenCall {
   /// The header `Server-Timing` of the answer.
   private(set) var timing: String?
   let accessKey: String
+  /// Which copy of the command sent it, from 1.
+  var instance = 1
 
   /// Nil for a request that is no call of DynamoDB or DynamoDB Streams.
   init?(_ sent: ProxiedRequest, region: String, at seconds: Double) {
@@ -43,6 +46,9 @@ struct SeenCall {
     parts = CallPart.all(name, request)
     kind = CallKind(name, parts)
   }
+
+  /// The sender's own clock, in seconds since 1970.
+  var signedSeconds: Int? { headers.first(name: "x-amz-date").flatMap { SigningTime($0) }?.secondsSince1970 }
 
   func table(_ name: String) -> UsedTable { UsedTable(name: name, region: region, account: accessKey.hashValue) }
 
@@ -73,6 +79,12 @@ struct SeenCall {
       error = status == 200 ? nil : type ?? "status \(received.head.status.code)"
       ending = status == 200 ? .done : received.head.status.code >= 500 ? .unknown : isPassing ? .deferred : .refused
     }
+  }
+
+  /// The drill has broken its connection before it reached the cluster.
+  mutating func cutOff() {
+    ending = .deferred
+    error = "cut off"
   }
 
   private static func delaySeconds(in timing: String) -> Double {

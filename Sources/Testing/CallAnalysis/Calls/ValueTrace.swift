@@ -2,7 +2,32 @@ internal import Items
 
 /// What the detectors keep of an attribute's value. Reports show none of it.
 struct ValueTrace: Hashable, Sendable {
+  /// What a value could mean in a lease.
+  enum Form {
+    /// Null, false, or an empty string.
+    case blank
+    /// True, or a few letters such as a state.
+    case word
+    /// Any other string that is no time.
+    case text
+    case other
+
+    private static let wordBytesMax = 10
+
+    fileprivate init(_ value: AttributeValue, isTime: Bool) {
+      switch value {
+      case .null, .bool(false), .string([]): self = .blank
+      case .bool(true), .string([UInt8(ascii: "1")]): self = .word
+      case .string(let text) where !isTime:
+        let isWord = text.count <= Self.wordBytesMax && text.allSatisfy { Character(Unicode.Scalar($0)).isLetter }
+        self = isWord ? .word : .text
+      default: self = .other
+      }
+    }
+  }
+
   let digest: Int
+  let form: Form
   /// Digests of the list elements, set members and map keys in it, at any depth. Nil unless it is a small collection.
   private(set) var members: [Int]?
   /// The latest reading of a clock that it may hold. Only ``MovingTimes`` can tell.
@@ -17,12 +42,15 @@ struct ValueTrace: Hashable, Sendable {
     let parts = ValueParts(value)
     digest = value.hashValue
     clockSeconds = parts.clocks.max()
+    form = Form(value, isTime: clockSeconds != nil)
     content = parts.content
     contentWithoutClocks = parts.contentWithoutClocks
     isNumber = if case .number = value { true } else { false }
     if parts.isCollection, parts.members.count <= ApplicationLimits.membersPerValueMax { members = parts.members }
   }
 
+  /// It could name an owner.
+  var isName: Bool { form == .word || form == .text }
   /// Nil for a time too: a clock is no counter.
   var number: Number? { isNumber ? total : nil }
   /// The sum of the numbers in it.

@@ -11,6 +11,8 @@ struct DataRecord: Sendable {
   private(set) var entries: [Entry] = []
   /// Whether each run exited with 0. Nil where that is unknown.
   private(set) var successes: [Bool?] = []
+  /// The run that each instance is in.
+  private var openRuns: [Int: Int] = [:]
   private var deletions: [Int: Int] = [:]
   private var paths = InnerPaths()
   private var weight = 0
@@ -27,11 +29,17 @@ struct DataRecord: Sendable {
     let accesses = ItemAccess.all(of: seen, call, tables, paths)
     for access in accesses { paths.learn(from: access) }
     let generations = accesses.map { deletions[name($0.use)] ?? 0 }
-    entries.append(Entry(call: call, accesses: accesses, run: successes.count, generations: generations))
+    let run = openRuns[call.instance] ?? successes.count
+    if openRuns.updateValue(run, forKey: call.instance) == nil { successes.append(nil) }
+    entries.append(Entry(call: call, accesses: accesses, run: run, generations: generations))
     weight += accesses.reduce(4 + call.uses.count + call.streamedItems.count / 16) { $0 + $1.weight }
   }
 
-  mutating func endRun(succeeded: Bool?) { successes.append(succeeded) }
+  mutating func endRun(of instance: Int = 1, succeeded: Bool?) {
+    if let run = openRuns.removeValue(forKey: instance) { successes[run] = succeeded }
+  }
+
+  var openInstances: [Int] { openRuns.keys.sorted() }
 
   func findings(under faults: [KnownFault]) -> FindingList {
     let past = DataPast(self, faults)
@@ -46,11 +54,11 @@ struct DataRecord: Sendable {
   }
 
   /// What the open run will have given up if it exits with 0. These are doubts, because it may still repeat the writes.
-  func openWrites(under faults: [KnownFault]) -> [ApplicationFinding] {
-    let open = entries.lazy.filter { $0.run == successes.count }
+  func openWrites(of instance: Int = 1, under faults: [KnownFault]) -> [ApplicationFinding] {
+    let open = entries.lazy.filter { $0.run == openRuns[instance] }
     guard open.contains(where: { $0.call.kind == .write && $0.call.ending.isFailure }) else { return [] }
     var ended = self
-    ended.successes = successes.map { _ in nil } + [true]
+    ended.successes = successes.indices.map { $0 == openRuns[instance] ? true : nil }
     return AbandonedWrites.find(DataPast(ended, faults), isCut: true)
   }
 }

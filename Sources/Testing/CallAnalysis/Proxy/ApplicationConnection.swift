@@ -8,6 +8,7 @@ final class ApplicationConnection: ChannelInboundHandler {
   typealias OutboundOut = HTTPServerResponsePart
 
   private let proxy: CallProxy
+  private let instance: Int
   private var request: ProxiedRequest?
   /// Sent when the rest of the request has been read and dropped: a client that still writes would see only a reset.
   private var refusal: ProxiedAnswer?
@@ -16,7 +17,10 @@ final class ApplicationConnection: ChannelInboundHandler {
     didSet { proxy.heldBytes += heldBytes - oldValue }
   }
 
-  init(_ proxy: CallProxy) { self.proxy = proxy }
+  init(_ proxy: CallProxy, instance: Int) {
+    self.proxy = proxy
+    self.instance = instance
+  }
 
   func channelActive(context: ChannelHandlerContext) {
     guard proxy.connections.count < ApplicationLimits.connectionsMax else { return context.close(promise: nil) }
@@ -63,7 +67,7 @@ final class ApplicationConnection: ChannelInboundHandler {
     guard let whole = request, refusal == nil else { return reply(refusal, context) }
     let next: UpstreamTicket = UpstreamTicket()
     (request, ticket) = (nil, next)
-    proxy.serve(whole, next) { answer in
+    proxy.serve(whole, of: instance, next) { answer in
       var answer = answer
       // A gate's answer has come over another connection. RFC 9112, 9.6.
       if !whole.head.isKeepAlive { answer?.head.headers.replaceOrAdd(name: "connection", value: "close") }

@@ -1,3 +1,4 @@
+internal import Client
 internal import Items
 internal import NIOCore
 internal import NIOHTTP1
@@ -11,6 +12,7 @@ final class CallProxy {
   var gate: CallGate?
   var witness: CallWitness?
   let tasks: GateTasks
+  let instances = InstanceGates()
   private(set) var counts: (begun: Int, ended: Int) = (0, 0)
   var observes: Bool
   /// Whether it asks the cluster where the time of each call goes.
@@ -30,19 +32,42 @@ final class CallProxy {
   }
 
   /// - Parameter reply: gets nil where the connection has to break.
-  func serve(_ request: ProxiedRequest, _ ticket: UpstreamTicket, _ reply: @escaping (ProxiedAnswer?) -> Void) {
+  func serve(
+    _ request: ProxiedRequest, of instance: Int, _ ticket: UpstreamTicket, _ reply: @escaping (ProxiedAnswer?) -> Void
+  ) {
     let region: String = router.region(of: request)
     guard observes, var call = SeenCall(request, region: region, at: recorder.now) else {
       if let gate, request.isForeignCall { return tasks.send(WaitingCall(nil, request), to: gate) { reply($0.answer) } }
       return router.send(request, in: region, ticket) { result, _ in reply(Self.answer(result)) }
     }
+    call.instance = instance
+    guard recorder.instanceLog != nil else { return pass(call, request, ticket, reply) }
+    func proceed(_ passage: InstancePassage, _ ticket: UpstreamTicket) {
+      call.fromSeconds = recorder.now
+      guard passage == .rejected else { return pass(call, request, ticket, reply) }
+      call.cutOff()
+      call.toSeconds = call.fromSeconds
+      reply(nil)
+      recorder.record(call)
+    }
+    // A held call is on its way already. A client that gives up once it has been let go cannot take it back.
+    let passage = instances.admit(
+      call, ticket, nowSeconds: SigningTime.now.secondsSince1970, writes: { recorder.writes(of: call) },
+      { proceed($0, UpstreamTicket()) })
+    if passage != .held { proceed(passage, ticket) }
+  }
+
+  private func pass(
+    _ call: SeenCall, _ request: ProxiedRequest, _ ticket: UpstreamTicket, _ reply: @escaping (ProxiedAnswer?) -> Void
+  ) {
+    var call = call
     var passed: ProxiedRequest = request
     let mayChange: Bool = router.signing?.hasSigned(request) ?? true
     if mayChange { passed.head.headers.remove(name: "accept-encoding") }
     // Only the cluster knows the sizes of old items, of rows that a filter dropped, and of index rows.
     let metered: JSONValue? = mayChange ? call.requestForUnits : nil
     if let metered { passed.body = metered.serialized }
-    if mayChange { router.signing?.sign(&passed, for: region) }
+    if mayChange { router.signing?.sign(&passed, for: call.region) }
     let addsTiming = asksForTimings && !request.head.headers.contains(name: Self.timingHeader)
     if addsTiming { passed.head.headers.add(name: Self.timingHeader, value: "1") }
     counts.begun += 1

@@ -5,11 +5,13 @@ final class CallRecorder {
   private(set) var tally: CallTally = CallTally()
   private(set) var sightings: SightingLog = SightingLog()
   private var findings: FindingList = FindingList()
-  private var window: [RecordedCall] = []
-  private var windowEntries: Int = 0
+  /// Nil unless several instances run.
+  var instanceLog: InstanceLog?
+  /// The calls of each instance's run that are not judged yet.
+  private var windows: [Int: (calls: [RecordedCall], entries: Int)] = [:]
   private var data = DataRecord()
   /// They count only if the open run exits with 0.
-  private var openWrites = FindingList()
+  private var openWrites: [Int: FindingList] = [:]
   private var knownFaults: () -> [KnownFault] = { [] }
   private var waitingCalls: Int = 0
   private var whenNoneWaits: [() -> Void] = []
@@ -29,10 +31,18 @@ final class CallRecorder {
   func successor(_ router: CallRouter) -> CallRecorder { CallRecorder(router, judging: judging, showsKeys: showsKeys) }
 
   /// Seconds since the endpoint started.
-  var now: Double { began.duration(to: .now) / .seconds(1) }
+  var now: Double { seconds(at: .now) }
+
+  func seconds(at instant: ContinuousClock.Instant) -> Double { began.duration(to: instant) / .seconds(1) }
+
+  /// What a call that has not been sent yet would write.
+  func writes(of call: SeenCall) -> [InstanceAccess] {
+    let facts = tables.known(for: call)
+    return instanceLog?.read(call, RecordedCall(call, facts, showsKeys: false), facts) ?? []
+  }
 
   func learnFaults(since origin: ContinuousClock.Instant, from source: @escaping () -> [KnownFault]) {
-    let offset = began.duration(to: origin) / .seconds(1)
+    let offset = seconds(at: origin)
     knownFaults = { source().map { $0.shifted(by: offset) } }
   }
 
@@ -46,6 +56,7 @@ final class CallRecorder {
       let recorded = RecordedCall(call, facts, showsKeys: showsKeys)
       keep(call, recorded)
       data.add(call, recorded, facts)
+      instanceLog?.add(call, recorded, facts)
       if data.isFull { judgeData() }
       waitingCalls -= 1
       while waitingCalls == 0, let next = whenNoneWaits.popLast() { next() }
@@ -59,18 +70,20 @@ final class CallRecorder {
       sightings.add(sighting)
     }
     guard call.kind != .control else { return }
-    window.append(call)
-    windowEntries += 1 + call.uses.count
-    if windowEntries >= ApplicationLimits.windowEntriesMax { judge(wasCutShort: true) {} }
+    windows[call.instance, default: ([], 0)].calls.append(call)
+    windows[call.instance]?.entries += 1 + call.uses.count
+    if windows[call.instance]?.entries ?? 0 >= ApplicationLimits.windowEntriesMax {
+      judge(call.instance, wasCutShort: true) {}
+    }
   }
 
-  func endRun(wasCutShort: Bool, succeeded: Bool? = nil, _ completion: @escaping () -> Void) {
+  func endRun(of instance: Int, wasCutShort: Bool, succeeded: Bool?, _ completion: @escaping () -> Void) {
+    instanceLog?.endRun(of: instance, at: now)
     let end = { [self] in
-      tally.service.endRun(wasCutShort: wasCutShort)
-      data.endRun(succeeded: wasCutShort ? nil : succeeded)
-      judge(wasCutShort: wasCutShort) { [self] in
-        if !wasCutShort, succeeded == true { findings.add(openWrites) }
-        openWrites = FindingList()
+      tally.service.endRun(of: instance, wasCutShort: wasCutShort)
+      data.endRun(of: instance, succeeded: wasCutShort ? nil : succeeded)
+      judge(instance, wasCutShort: wasCutShort) { [self] in
+        if let open = openWrites.removeValue(forKey: instance), !wasCutShort, succeeded == true { findings.add(open) }
         completion()
       }
     }
@@ -82,14 +95,15 @@ final class CallRecorder {
     data = DataRecord()
     judging.submit { record.findings(under: faults) }.hop(to: loop).assumeIsolated()
       .whenSuccess { [self] in findings.add($0) }
-    judging.submit { FindingList(record.openWrites(under: faults)) }.hop(to: loop).assumeIsolated()
-      .whenSuccess { [self] in openWrites.add($0) }
+    for instance in record.openInstances {
+      judging.submit { FindingList(record.openWrites(of: instance, under: faults)) }.hop(to: loop).assumeIsolated()
+        .whenSuccess { [self] in openWrites[instance, default: FindingList()].add($0) }
+    }
   }
 
-  private func judge(wasCutShort: Bool, _ completion: @escaping () -> Void) {
-    let calls: [RecordedCall] = window
+  private func judge(_ instance: Int, wasCutShort: Bool, _ completion: @escaping () -> Void) {
+    let calls: [RecordedCall] = windows.removeValue(forKey: instance)?.calls ?? []
     let cut: Double? = wasCutShort ? now : nil
-    (window, windowEntries) = ([], 0)
     judging.submit { FindingList(RecordedRun(calls, cutAtSeconds: cut).findings) }.hop(to: loop).assumeIsolated()
       .whenSuccess { [self] found in
         findings.add(found)
@@ -100,6 +114,6 @@ final class CallRecorder {
   func report(origin: ContinuousClock.Instant) -> ApplicationReport {
     var all = findings
     all.add(data.findings(under: knownFaults()))
-    return ApplicationReport(tally, all, sightings.all, originSeconds: began.duration(to: origin) / .seconds(1))
+    return ApplicationReport(tally, all, sightings.all, originSeconds: seconds(at: origin))
   }
 }

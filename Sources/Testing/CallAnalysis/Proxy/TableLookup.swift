@@ -22,6 +22,13 @@ final class TableLookup {
     entries[table] = nil
   }
 
+  /// Those of the call's tables that have been described already.
+  func known(for call: SeenCall) -> [String: KnownTable] {
+    call.parts.reduce(into: [:]) { found, part in
+      if case .known(let facts) = entries[call.table(part.table)] { found[part.table] = facts }
+    }
+  }
+
   /// - Parameter completion: gets the tables that could be described, by their names.
   func find(
     _ names: Set<String>, for call: SeenCall, mayWait: Bool, _ completion: @escaping ([String: KnownTable]) -> Void

@@ -50,7 +50,9 @@ struct ServiceTally {
   /// By partition.
   private var lastReadSeconds: [Int: Double] = [:]
   private var work = WorkCounts()
-  private var run = 0
+  /// The run that each instance is in.
+  private var openRuns: [Int: Int] = [:]
+  private var runCount = 0
   private var cutRuns: Set<Int> = []
   private var openCount = 0
   private var settledFailures = 0
@@ -72,7 +74,7 @@ struct ServiceTally {
       for partition in partitions { lastReadSeconds[partition] = call.toSeconds }
     }
     let operation = OwnRetries.Operation(
-      wait: wait, run: run, likeness: call.likeness,
+      wait: wait, run: run(of: call.instance), likeness: call.likeness,
       hasFailed: call.ending.isFailure || error.map(Self.expectedErrors.contains) == false,
       isDone: call.ending == .done, addsUp: call.protection == .missing,
       readSeconds: call.kind == .write ? partitions.compactMap { lastReadSeconds[$0] }.max() : nil)
@@ -94,8 +96,15 @@ struct ServiceTally {
   }
 
   /// A command that was killed and started again goes on with the same work.
-  mutating func endRun(wasCutShort: Bool) {
-    if wasCutShort { cutRuns.insert(run) } else { run += 1 }
+  mutating func endRun(of instance: Int = 1, wasCutShort: Bool) {
+    if wasCutShort { cutRuns.insert(run(of: instance)) } else { openRuns[instance] = nil }
+  }
+
+  private mutating func run(of instance: Int) -> Int {
+    if let run = openRuns[instance] { return run }
+    openRuns[instance] = runCount
+    runCount += 1
+    return runCount - 1
   }
 
   func level(origin: Double) -> ServiceLevel {
@@ -105,7 +114,7 @@ struct ServiceTally {
     var all = self
     var level = ServiceLevel(settledFailures: settledFailures)
     for failure in open.values.joined() { all.work.add(failure) }
-    let paces = all.work.paces(wholeRuns: Set(0..<run).subtracting(cutRuns))
+    let paces = all.work.paces(wholeRuns: Set(0..<runCount).subtracting(cutRuns).subtracting(openRuns.values))
     let retries = OwnRetries(sequels + open.values.joined(), paces: paces, successes: successes)
     for chain in retries.chains {
       guard let last = chain.last, !last.hasFailed else {
