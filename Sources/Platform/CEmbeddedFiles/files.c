@@ -12,11 +12,23 @@ const EmbeddedFile *const cluster_files = (const EmbeddedFile[]){
   BEGIN_FILE("drills/all-disks-very-slow.yaml")
   #embed "../../../Cluster/drills/all-disks-very-slow.yaml"
   END_FILE
+  BEGIN_FILE("drills/applications/holder-cut-off.yaml")
+  #embed "../../../Cluster/drills/applications/holder-cut-off.yaml"
+  END_FILE
+  BEGIN_FILE("drills/applications/holder-killed.yaml")
+  #embed "../../../Cluster/drills/applications/holder-killed.yaml"
+  END_FILE
+  BEGIN_FILE("drills/applications/holder-paused.yaml")
+  #embed "../../../Cluster/drills/applications/holder-paused.yaml"
+  END_FILE
   BEGIN_FILE("drills/applications/lost-answers.yaml")
   #embed "../../../Cluster/drills/applications/lost-answers.yaml"
   END_FILE
   BEGIN_FILE("drills/applications/throttling.yaml")
   #embed "../../../Cluster/drills/applications/throttling.yaml"
+  END_FILE
+  BEGIN_FILE("drills/applications/waiter-clock-ahead.yaml")
+  #embed "../../../Cluster/drills/applications/waiter-clock-ahead.yaml"
   END_FILE
   BEGIN_FILE("drills/clock-jump.yaml")
   #embed "../../../Cluster/drills/clock-jump.yaml"

@@ -32,7 +32,8 @@ public final class ApplicationEndpoint: Sendable {
   ///   - gate: answers the calls instead of the coordinators.
   ///   - witness: sees the calls instead of the report.
   package static func start(
-    over coordinators: [ProxiedCoordinator], port: Int = 0, instances: Int = 1, observes: Bool = true, showsKeys: Bool = false,
+    over coordinators: [ProxiedCoordinator], port: Int = 0, instances: Int = 1, observes: Bool = true,
+    showsKeys: Bool = false,
     explainsTail: Bool = false, isPrivate: Bool = false, gate: CallGate? = nil, witness: CallWitness? = nil
   ) async throws -> ApplicationEndpoint {
     // The second loop runs the detectors, so that no call waits for them.
@@ -61,7 +62,8 @@ public final class ApplicationEndpoint: Sendable {
     }
   }
 
-  private static func listen(_ proxy: NIOLoopBound<CallProxy>, _ loop: any EventLoop, port: Int, instance: Int) async throws
+  private static func listen(_ proxy: NIOLoopBound<CallProxy>, _ loop: any EventLoop, port: Int, instance: Int)
+    async throws
     -> any Channel
   {
     try await ServerBootstrap(group: loop)
@@ -117,7 +119,9 @@ public final class ApplicationEndpoint: Sendable {
   public func endRun(of instance: Int = 1, wasCutShort: Bool, succeeded: Bool? = nil) async {
     await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
       proxy.eventLoop.execute {
-        self.proxy.value.recorder.endRun(of: instance, wasCutShort: wasCutShort, succeeded: succeeded) { continuation.resume() }
+        self.proxy.value.recorder.endRun(of: instance, wasCutShort: wasCutShort, succeeded: succeeded) {
+          continuation.resume()
+        }
       }
     }
   }

@@ -1,3 +1,4 @@
+internal import Drills
 internal import OS
 
 /// The runs without failures, and the baseline that they give for each piece of work.

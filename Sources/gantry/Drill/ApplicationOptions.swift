@@ -16,19 +16,30 @@ struct ApplicationOptions: ParsableArguments {
   var accept: String?
   @Option(help: ArgumentHelp("Do not judge this attribute. May be repeated.", valueName: "name"))
   var ignore: [String] = []
+  @Option(
+    help: ArgumentHelp(
+      "Run so many copies of the command, and judge their leases. Each has its number in GANTRY_INSTANCE, and for "
+        + "{instance} in its arguments. (default: as in the drill, or 1)", valueName: "n"))
+  var instances: Int?
+  @Option(help: ArgumentHelp("The table of the instances' leases, if their calls leave that open.", valueName: "name"))
+  var leaseTable: String?
   @OptionGroup var listener: EndpointPortOption
+  @Flag(help: "The command does not end by itself. The drill ends it.") var service = false
   @Flag(help: "Run the command once without faults, and report on its calls.") var observe: Bool = false
   @Flag(help: "Let findings name partition keys.") var showKeys: Bool = false
   @Flag(help: "Give each access key its own tables, as parallel tests need.") var separateAccessKeys: Bool = false
 
   var isGiven: Bool {
     before != nil || afterwards != nil || traffic != nil || accept != nil || observe || showKeys || separateAccessKeys
-      || listener.port != nil || !ignore.isEmpty
+      || listener.port != nil || !ignore.isEmpty || service || instances != nil || leaseTable != nil
   }
 
   func validate() throws {
     guard before != "", afterwards != "", traffic != "" else {
       throw ValidationError("--before, --traffic and --afterwards take a line for the shell.")
+    }
+    if let instances, !(1...ApplicationPlan.instancesMax).contains(instances) {
+      throw ValidationError("--instances takes a number from 1 to \(ApplicationPlan.instancesMax).")
     }
   }
 
@@ -37,6 +48,9 @@ struct ApplicationOptions: ParsableArguments {
     plan.before = before ?? plan.before
     plan.afterwards = afterwards ?? plan.afterwards
     if let traffic { (plan.traffic, plan.isService) = (traffic, true) }
+    plan.instances = instances ?? plan.instances
+    plan.leaseTable = leaseTable ?? plan.leaseTable
+    plan.isService = plan.isService || service
     plan.ignored = ignore
     plan.port = listener.port ?? 0
     plan.showsKeys = showKeys

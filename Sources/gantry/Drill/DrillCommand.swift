@@ -35,6 +35,8 @@ struct DrillCommand: AsyncParsableCommand {
         gantry drill leader-kill --tables template.yaml -- ./orders
         gantry drill lost-answers --before ./create-tables --afterwards ./check-totals -- ./orders
         gantry drill throttling --traffic ./place-orders --junit drill.xml -- ./shop
+        gantry drill holder-paused --instances 3 --before ./create-tables -- ./worker
+        gantry drill holder-killed --service -- ./scheduler --port '808{instance}'
         gantry drill --observe --like-amazon -- pytest
         gantry drill leader-kill --busy-retries 2 --junit drill.xml
         gantry drill host-cut zone-cut --hosts hosts.yaml
@@ -145,6 +147,9 @@ struct DrillCommand: AsyncParsableCommand {
     }
     guard command.isEmpty || (endpoint == nil && !selftest && !hold) else {
       throw ValidationError("A command cannot be used with --endpoint, --selftest or --hold.")
+    }
+    guard !application.observe || !application.service else {
+      throw ValidationError("--observe waits for the end of its command, so it excludes --service.")
     }
     guard random.seed == nil || files.isEmpty else {
       throw ValidationError("--random makes its own drill; name no other.")

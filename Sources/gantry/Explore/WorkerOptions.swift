@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import Exploring
+internal import Drills
 
 /// The options of `explore` that only the pytest plugin gives.
 struct WorkerOptions: ParsableArguments {

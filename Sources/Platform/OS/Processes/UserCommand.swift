@@ -29,6 +29,8 @@ package struct UserCommand: Sendable {
   package var output: Program.Stream
   /// Asked at a time-out or a cancellation. True kills it without warning.
   package var endsAbruptly: @Sendable () -> Bool = { false }
+  /// Gets the id of its keeper. The command's processes are the descendants of that one.
+  package var started: @Sendable (Int32) -> Void = { _ in }
 
   package init(words: [String], variables: [String: String], isSilent: Bool = false) {
     self.words = words
@@ -51,6 +53,7 @@ package struct UserCommand: Sendable {
     do {
       let keeper = try Program(executable: "/proc/self/exe", arguments: [CommandKeeper.name, "--"] + words)
         .spawn(input: .descriptor(ends[1]), output: output, inheriting: variables)
+      started(keeper)
       return await wait(for: keeper, holding: ends[0], timeout: timeout)
     } catch {
       return .notStarted("\(error)")

@@ -48,7 +48,7 @@ struct SeenCall {
   }
 
   /// The sender's own clock, in seconds since 1970.
-  var signedSeconds: Int? { headers.first(name: "x-amz-date").flatMap { SigningTime($0) }?.secondsSince1970 }
+  var signedSeconds: Int? { headers.first(name: "x-amz-date").flatMap { SigningTime(basic: $0) }?.secondsSince1970 }
 
   func table(_ name: String) -> UsedTable { UsedTable(name: name, region: region, account: accessKey.hashValue) }
 

@@ -13,6 +13,8 @@ public struct ApplicationFinding: Sendable, Equatable {
   package var attributes: [String] = []
   /// Of one of the items.
   package var history: ItemDiagram?
+  /// The kinds of other findings with the same cause. This one stands for them.
+  package var joinedKinds: [FindingKind] = []
   /// Why the user has accepted it.
   var reason: String?
   var repeatedBy: CallRepeater?
@@ -36,6 +38,19 @@ public struct ApplicationFinding: Sendable, Equatable {
       kind: kind, operation: call.operation, table: use?.table.name ?? "", count: 1, fromSeconds: call.fromSeconds,
       toSeconds: call.toSeconds, detail: detail, keys: use?.key.map { [$0] } ?? [])
     (repeatedBy, self.isDoubtful) = (repeater, isDoubtful)
+  }
+
+  /// Whether the other finding only shows the same mistake from another side.
+  func explains(_ other: ApplicationFinding) -> Bool {
+    guard table == other.table, !isDoubtful || other.isDoubtful else { return false }
+    switch (kind, other.kind) {
+    case (.appliedTwice, .repeatedWrite):
+      return operation == other.operation && (attributes.isEmpty || Set(other.attributes).isSubset(of: attributes))
+    case (.formerHolderWrote, .lostUpdate), (.twoHolders, .lostUpdate):
+      // The write that builds on the wrong value may follow a moment later.
+      return fromSeconds <= other.fromSeconds && other.toSeconds <= toSeconds + 1
+    default: return false
+    }
   }
 
   package func concernsOnly(_ names: some Collection<String>) -> Bool {

@@ -4,6 +4,7 @@ public enum FindingKind: String, Sendable, CaseIterable {
   case missingObject = "missing-object"
   case lostUpdate = "lost-update"
   case formerHolderWrote = "former-holder-wrote"
+  case twoHolders = "two-holders"
   case staleWriteBack = "stale-write-back"
   case appliedTwice = "applied-twice"
   case failedOnOwnWrite = "failed-on-own-write"
@@ -16,6 +17,7 @@ public enum FindingKind: String, Sendable, CaseIterable {
   case crashed
   case checkFailed = "check-failed"
   case neverEnded = "never-ended"
+  case noProgress = "no-progress"
   case repeatedWrite = "repeated-write"
   case unprocessedDropped = "unprocessed-dropped"
   case pageNotContinued = "page-not-continued"
@@ -31,6 +33,7 @@ public enum FindingKind: String, Sendable, CaseIterable {
     case .missingObject: "An item names an object that is gone"
     case .lostUpdate: "An update was lost to another writer"
     case .formerHolderWrote: "A former holder of a lease still wrote"
+    case .twoHolders: "Two instances held one lease at once"
     case .staleWriteBack: "A stale read was written back"
     case .appliedTwice: "A change was applied twice"
     case .failedOnOwnWrite: "A retry failed on its own first write"
@@ -43,6 +46,7 @@ public enum FindingKind: String, Sendable, CaseIterable {
     case .crashed: "The application failed with an error of its own"
     case .checkFailed: "Your check of the data failed"
     case .neverEnded: "The application never ended"
+    case .noProgress: "No instance made progress"
     case .repeatedWrite: "A repeated write can count twice"
     case .unprocessedDropped: "Unprocessed items were not sent again"
     case .pageNotContinued: "A result was cut at the end of a page"
@@ -57,7 +61,8 @@ public enum FindingKind: String, Sendable, CaseIterable {
   /// A finding of this kind shows that data is wrong. The other kinds show a risk, a cost or a wrong answer.
   package var isLoss: Bool {
     [
-      .dataDestroyed, .missingObject, .lostUpdate, .formerHolderWrote, .staleWriteBack, .appliedTwice, .writeGivenUp,
+      .dataDestroyed, .missingObject, .lostUpdate, .formerHolderWrote, .twoHolders, .staleWriteBack, .appliedTwice,
+      .writeGivenUp,
       .lostBetweenRegions, .skippedRecords,
     ].contains(self)
   }
@@ -65,7 +70,8 @@ public enum FindingKind: String, Sendable, CaseIterable {
   /// What a finding counts.
   var unit: String {
     switch self {
-    case .lostUpdate, .formerHolderWrote, .staleWriteBack, .writeGivenUp, .lostBetweenRegions: "write"
+    case .lostUpdate, .formerHolderWrote, .twoHolders, .staleWriteBack, .writeGivenUp, .lostBetweenRegions: "write"
+    case .noProgress: "stall"
     case .skippedRecords: "record"
     case .dataDestroyed, .halfDone, .wrongResult, .wrongAnswer, .crashed, .checkFailed, .neverEnded: "run"
     case .appliedTwice, .failedOnOwnWrite, .repeatedWrite, .retryWithoutBackoff: "repeat"
@@ -90,6 +96,15 @@ public enum FindingKind: String, Sendable, CaseIterable {
       "A holder can stall after its last look at the lease, and its write can arrive late. Let the write itself check "
         + "the lease: put it into a transaction with a ConditionCheck on the lease's owner. Or count the leases, store "
         + "that fencing token with the data, and write on the condition that the stored one is not higher."
+    case .twoHolders:
+      "Renew and release a lease only on the condition that you still own it, and stop the work if that fails. Clocks "
+        + "differ, so do not compare another machine's expiry with your own time: wait on your own timer until a version "
+        + "has stayed the same for the whole lease. Let each write check the lease too, with a ConditionCheck or a "
+        + "fencing token."
+    case .noProgress:
+      "A holder can die or hang at any moment. Give the lease an expiry that the others check themselves, because time "
+        + "to live deletes an item only within days. Stop renewing a lease when its work stops, and try again after "
+        + "every lost lease. If your lease is meant to be this long, raise stall_ms_max."
     case .lostUpdate:
       "Another writer can change the item between your read and your write. Write on the condition that a "
         + "version is still the one that you read, and read again if it fails. Store an id of the change too, and "
@@ -166,7 +181,8 @@ public enum FindingKind: String, Sendable, CaseIterable {
   package var link: String {
     let page: String =
       switch self {
-      case .lostUpdate, .formerHolderWrote, .appliedTwice, .failedOnOwnWrite, .repeatedWrite: "WorkingWithItems.html"
+      case .lostUpdate, .formerHolderWrote, .twoHolders, .noProgress, .appliedTwice, .failedOnOwnWrite, .repeatedWrite:
+        "WorkingWithItems.html"
       case .staleWriteBack: "HowItWorks.ReadConsistency.html"
       case .writeGivenUp, .wrongResult, .wrongAnswer, .crashed, .checkFailed, .neverEnded: "Programming.Errors.html"
       case .lostBetweenRegions: "GlobalTables.html"

@@ -17,11 +17,11 @@ extension ApplicationReport {
   }
 
   private static func lists(_ findings: [ApplicationFinding], style: String) -> String {
-    sentences(findings).map { kind, lines in
+    sentences(findings).map { kind, lines, advice in
       """
       <h3 class="\(style)">\(kind.title) (\(kind.rawValue))</h3>
       <ul>\(lines.map { "<li>\(HTMLText.escaped($0))\($1?.html ?? "")</li>" }.joined())</ul>
-      <p>\(HTMLText.escaped(kind.advice)) <a href="\(kind.link)" rel="noreferrer">Developer Guide</a></p>
+      <p>\(HTMLText.escaped(advice)) <a href="\(kind.link)" rel="noreferrer">Developer Guide</a></p>
 
       """
     }.joined()

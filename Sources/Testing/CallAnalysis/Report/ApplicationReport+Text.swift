@@ -53,10 +53,14 @@ extension ApplicationReport {
 
   package static func counted(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
 
-  static func sentences(_ findings: [ApplicationFinding]) -> [(kind: FindingKind, lines: [(String, ItemDiagram?)])] {
-    FindingKind.allCases.compactMap { kind in
+  static func sentences(_ findings: [ApplicationFinding]) -> [(
+    kind: FindingKind, lines: [(String, ItemDiagram?)], advice: String
+  )] {
+    let kinds = FindingKind.allCases.filter { kind in findings.contains { $0.kind == kind } }
+    return kinds.map { kind in
       let lines = findings.filter { $0.kind == kind }.map { (sentence($0), $0.history) }
-      return lines.isEmpty ? nil : (kind, lines)
+      let first = kinds.first { $0.advice == kind.advice } ?? kind
+      return (kind, lines, first == kind ? kind.advice : "The advice for \(first.rawValue) fits here too.")
     }
   }
 
@@ -72,11 +76,11 @@ extension ApplicationReport {
   }
 
   private static func paragraphs(_ findings: [ApplicationFinding]) -> String {
-    sentences(findings).map { kind, lines in
+    sentences(findings).map { kind, lines, advice in
       let list: String = lines.map { sentence, history in
         wrapped(sentence, "  - ") + (history?.text ?? "").split(separator: "\n").map { "    \($0)\n" }.joined()
       }.joined()
-      return "\n\(kind.title) (\(kind.rawValue))\n\(list)\(wrapped(kind.advice, "  "))  \(kind.link)\n"
+      return "\n\(kind.title) (\(kind.rawValue))\n\(list)\(wrapped(advice, "  "))  \(kind.link)\n"
     }.joined()
   }
 

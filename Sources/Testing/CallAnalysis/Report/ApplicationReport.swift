@@ -70,6 +70,29 @@ public struct ApplicationReport: Sendable, Equatable {
     return report
   }
 
+  /// Adds findings and doubts that the endpoint could not make alone.
+  package mutating func add(_ more: [ApplicationFinding]) {
+    let all = FindingKind.allCases.flatMap { kind in (findings + doubts + more).filter { $0.kind == kind } }
+    findings = all.filter { !$0.isDoubtful }
+    doubts = all.filter(\.isDoubtful)
+  }
+
+  /// With one finding for each cause.
+  package func joiningCauses() -> ApplicationReport {
+    func joined(_ list: [ApplicationFinding], besides graver: [ApplicationFinding] = []) -> [ApplicationFinding] {
+      list.filter { other in !(list + graver).contains { $0.explains(other) } }.map { finding in
+        var cause = finding
+        cause.joinedKinds = list.filter(finding.explains).map(\.kind)
+        return cause
+      }
+    }
+    var report = self
+    report.findings = joined(findings)
+    report.doubts = joined(doubts, besides: findings)
+    report.accepted = joined(accepted)
+    return report
+  }
+
   /// Without the findings and doubts that concern only these attributes.
   package func ignoring(_ names: [String]) -> ApplicationReport {
     var report = self

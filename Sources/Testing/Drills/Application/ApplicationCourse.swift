@@ -12,7 +12,7 @@ struct ApplicationCourse: Sendable {
   let http: HTTPClient
   /// The command's endpoint, which records its calls.
   let endpoint: ApplicationEndpoint
-  let variables: [String: String]
+  let instances: [CommandInstance]
   /// For `before`, probes and `afterwards`. They have another endpoint: their calls are not the application's.
   let sideVariables: [String: String]
   let notes: @Sendable (String) -> Void
@@ -22,18 +22,20 @@ struct ApplicationCourse: Sendable {
     async throws -> ApplicationDrillReport
   {
     let view: ClusterView = try await cluster.healthyView()
-    let environment: CommandEnvironment = environment(cluster, view)
+    var environment: CommandEnvironment = environment(cluster, view)
+    environment.inherited["GANTRY_INSTANCES"] = "\(drill.application.instances)"
     if !environment.withheld.isEmpty {
       notes("these variables are replaced or removed for the command: \(environment.withheld.joined(separator: ", "))")
     }
     let endpoint: ApplicationEndpoint = try await .start(
-      over: coordinators(in: view), port: drill.application.port, showsKeys: drill.application.showsKeys,
+      over: coordinators(in: view), port: drill.application.port, instances: drill.application.instances,
+      showsKeys: drill.application.showsKeys,
       explainsTail: true, isPrivate: !cluster.isOwn)
     let side: ApplicationEndpoint = try await .start(
       over: coordinators(in: view), observes: false, isPrivate: !cluster.isOwn)
     let course: ApplicationCourse = ApplicationCourse(
       drill: drill, cluster: cluster, http: HTTPClient(authorities: nil), endpoint: endpoint,
-      variables: environment.variables(endpoint: endpoint.url),
+      instances: CommandInstance.all(of: drill, on: cluster, endpoint.urls.map { environment.variables(endpoint: $0) }),
       sideVariables: environment.variables(endpoint: side.url), notes: notes)
     let outcome: Result<ApplicationEvidence, any Error>
     do { outcome = .success(try await course.run(view)) } catch { outcome = .failure(error) }

@@ -14,10 +14,12 @@ struct CommandUnderFaults: Sendable {
   private let traffic = TrafficRuns()
   private let probes: [ProbeWatch]
   private let origin: ContinuousClock.Instant = .now
+  private let instanceSteps: InstanceSteps
 
   init(_ course: ApplicationCourse) {
     self.course = course
     runs = CommandRuns(course)
+    instanceSteps = InstanceSteps(course, since: origin)
     probes = course.drill.application.probes.map { ProbeWatch($0) }
   }
 
@@ -30,7 +32,7 @@ struct CommandUnderFaults: Sendable {
     defer { machine.stop() }
     let before: ClusterObservation = try course.cluster.look()
     if course.drill.timeline.isEmpty { runs.stopRepeating() }
-    let running: Task<[CommandRun], Never> = Task { await runs.run(course.variables, since: origin) }
+    let running: Task<[CommandRun], Never> = Task { await runs.run(since: origin) }
     let watching: Task<Void, Never> = Task { await watch() }
     let sending = Task { await traffic.run(in: course, after: probes, since: origin) }
     var evidence: ApplicationEvidence = ApplicationEvidence(origin: origin)
@@ -44,6 +46,7 @@ struct CommandUnderFaults: Sendable {
     await watching.value
     evidence.runs = await running.value
     if let failure { throw failure }
+    if plan.instances > 1 { evidence.leases = await instanceSteps.aim.leases }
     let after: ClusterObservation = try course.cluster.look()
     course.faults.close(after)
     // Without a timeline, the command is free to cause faults itself.
@@ -74,9 +77,16 @@ struct CommandUnderFaults: Sendable {
       }
       let calls: Int = await course.endpoint.dataCalls
       let calmEnd: ContinuousClock.Instant = .now + Self.calm
+      async let instances = awaitInstances()
       evidence.convergence = try await Convergence.wait(for: course.cluster, ifAskedBy: course.drill, course.notes)
       try await TaskTimer.sleep(until: calmEnd)
-      if plan.isService { evidence.obstacle = try await awaitRecovery(afterCalls: calls) }
+      switch try await instances {
+      case .stalled: return
+      case .silent(let number):
+        evidence.obstacle = "instance \(number) read and wrote nothing after the last step"
+        return
+      case .recovered: if plan.isService { evidence.obstacle = try await awaitRecovery(afterCalls: calls) }
+      }
     }
     runs.stopRepeating()
     traffic.stopRepeating()
@@ -93,8 +103,11 @@ struct CommandUnderFaults: Sendable {
       let isLate: Bool = seconds * 1_000 > plan.startTimeout.milliseconds
       let hasEnded: Bool = runs.hasEnded
       let hasCalled: Bool = await course.endpoint.dataCalls > 0
+      let idle: Int? = await idleInstance()
       if let silent: Int = probes.firstIndex(where: { !$0.hasSucceeded }) {
         if hasEnded || isLate { return "probe \(silent + 1) did not succeed even without faults" }
+      } else if hasCalled, let idle {
+        if hasEnded || isLate { return "instance \(idle) read and wrote no item, so the timeline did not begin" }
       } else if hasCalled {
         return nil
       } else if hasEnded || (isLate && plan.isService) {
@@ -102,6 +115,19 @@ struct CommandUnderFaults: Sendable {
       }
       try await TaskTimer.sleep(for: ApplicationAim.lookInterval)
     }
+  }
+
+  /// One of several instances that has made no call yet.
+  private func idleInstance() async -> Int? {
+    for number in 1...plan.instances where plan.instances > 1 {
+      if await course.endpoint.activity(of: number).calls == 0 { return number }
+    }
+    return nil
+  }
+
+  private func awaitInstances() async throws -> InstanceRecovery.Outcome {
+    guard plan.instances > 1 else { return .recovered }
+    return try await InstanceRecovery(course: course, aim: instanceSteps.aim, origin: origin).wait { runs.hasEnded }
   }
 
   /// A service that hangs keeps running too. So it must call again, and each probe must succeed or exceed its gap.
@@ -127,7 +153,8 @@ struct CommandUnderFaults: Sendable {
     let aim: ApplicationAim = ApplicationAim(
       endpoint: course.endpoint, cluster: course.cluster, http: course.http)
     let timeline: Timeline = Timeline(
-      steps: steps, cluster: course.cluster, faults: course.faults, aim: aim, notes: course.notes)
+      steps: steps, cluster: course.cluster, faults: course.faults, aim: aim, instances: instanceSteps,
+      notes: course.notes)
     return try await withThrowingTaskGroup(of: Bool.self) { group in
       group.addTask {
         try await timeline.run(from: origin)

@@ -14,7 +14,7 @@ public struct HeldFault: Sendable {
     var drill: Drill = whole
     drill.timeline = Array(whole.timeline.prefix(1))
     drill.expectations = []
-    guard !drill.scans, !drill.floods, !drill.isUpgrade, !drill.killsApplication else {
+    guard !drill.scans, !drill.floods, !drill.isUpgrade, !drill.killsApplication, drill.instanceFaults.isEmpty else {
       throw DrillError("the fault of \(drill.source) cannot be held; run the drill around a command instead")
     }
     if let disaster = drill.disaster {

@@ -35,7 +35,8 @@ extension TargetedFault {
       default: "leader",
       "The affected processes. leader: the node that leads most shards at that "
         + "time; follower: the node that leads fewest; active-region: the region in use; primary: that of "
-        + "PostgreSQL with automatic failover. For add: the new node's name."
+        + "PostgreSQL with automatic failover. For add: the new node's name. With several instances: a number or "
+        + "instance-N; holder: the one that holds a lease; waiter: one that holds none."
     )
   }
 

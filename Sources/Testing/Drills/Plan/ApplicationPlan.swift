@@ -20,6 +20,12 @@ public struct ApplicationPlan: Sendable {
   package var keepsOutput = false
   /// Of the command's endpoint. 0 takes a free one.
   package var port = 0
+  /// So many copies of the command run side by side.
+  package var instances = 1
+  /// Nil: leases are recognised in every table.
+  package var leaseTable: String?
+  /// The longest time without progress that the drill expects.
+  var stallMsMax: Double?
   /// Attributes that are not judged.
   package var ignored: [String] = []
   /// Findings may name partition keys.
@@ -45,6 +51,7 @@ public struct ApplicationPlan: Sendable {
 }
 
 extension ApplicationPlan {
+  package static let instancesMax = 16
   private static let probesMax: Int = 16
   private static let kinds: [String] = FindingKind.allCases.map(\.rawValue)
 
@@ -59,6 +66,12 @@ extension ApplicationPlan {
       "traffic", .text("a line for the shell"), default: "none",
       "Sends requests to the command, which is then a service. It is repeated, and each run must exit with 0."),
     SettingKey(
+      "instances", .integer(unit: "copies", 1...instancesMax), default: "1",
+      "So many copies of the command run side by side. Each has its number in GANTRY_INSTANCE, and for {instance}."),
+    SettingKey(
+      "lease_table", .text("a table's name"), default: "any",
+      "With several instances: the table of their leases, if the calls leave that open."),
+    SettingKey(
       "start_timeout", .text("a time such as 30s"), default: "2m",
       "How long a service may take until its first read or write, and a probe until its first success."),
     SettingKey(
@@ -72,6 +85,9 @@ extension ApplicationPlan {
       "Around a command: the number of findings about the application."),
     SettingKey(
       "finding_kinds", .texts(kinds.joined(separator: ", ")), default: "all", "The kinds that count for findings_max."),
+    SettingKey(
+      "stall_ms_max", .integer(unit: "milliseconds", 1...3_600_000), default: "\(defaultStallMs) if there is a lease",
+      "With several instances: the longest time in which none makes a write under the lease."),
   ]
 
   init(_ section: SettingsSection, expect: SettingsSection?) throws(SettingsError) {
@@ -82,6 +98,9 @@ extension ApplicationPlan {
     guard probes.count <= Self.probesMax else { throw section.refusal(of: "probes", "takes at most \(Self.probesMax)") }
     if section.has("traffic") { traffic = try section.text("traffic") }
     isService = try section.flag("service") || traffic != nil
+    instances = try section.integer("instances")
+    if section.has("lease_table") { leaseTable = try section.text("lease_table") }
+    if let expect, expect.has("stall_ms_max") { stallMsMax = Double(try expect.integer("stall_ms_max")) }
     startTimeout = try section.span("start_timeout")
     commandTimeout = try section.span("command_timeout")
     if let expect { try readFindings(expect) }
@@ -100,7 +119,8 @@ extension ApplicationPlan {
   }
 
   fileprivate var needsCommand: Bool {
-    before != nil || afterwards != nil || !probes.isEmpty || isService || findingsMax != nil
+    before != nil || afterwards != nil || !probes.isEmpty || isService || findingsMax != nil || instances > 1
+      || leaseTable != nil || stallMsMax != nil
   }
 }
 
@@ -142,7 +162,7 @@ extension Drill {
   /// Throws if the drill needs a command and has none, or if the command cannot work in it.
   func checkCommand() throws {
     guard let program: String = application.command.first else {
-      guard !hasLoad || application.needsCommand || killsApplication else { return }
+      guard !hasLoad || application.needsCommand || killsApplication || !instanceFaults.isEmpty else { return }
       let reason: String = hasLoad ? "has keys for an application" : "has no 'load'"
       throw SettingsError(file: source, "\(reason), so it needs a command: gantry drill \(source) -- COMMAND")
     }
@@ -156,6 +176,7 @@ extension Drill {
         file: source, "expects \(names), which only the drill's own load can measure. \(Self.commandAdvice)")
     }
     try checkOverlaps()
+    try checkInstances()
   }
 
   /// A command cannot be given a new key, so the end of its key would count as the application's failure.

@@ -12,6 +12,7 @@ extension Drill {
     for place in expectations.indices where Self.waits.contains(expectations[place].kind) {
       expectations[place].bound *= factor
     }
+    application.stallMsMax = application.stallMsMax.map { $0 * factor }
     for place in application.probes.indices {
       application.probes[place].gapMax = loosened(application.probes[place].gapMax)
       application.probes[place].timeout = loosened(application.probes[place].timeout)

@@ -11,7 +11,8 @@ extension DrillStep {
     ] + faultKeys + [
       SettingKey(
         "duration", .text("a time such as 3s"), default: "until the end",
-        "After this time the fault is undone: processes start or resume, and links, clocks and disks recover.")
+        "After this time the fault is undone: processes start or resume, and links, clocks and disks recover."),
+      InstanceFault.untilKey,
     ]
 
   /// The keys of all faults, each once. Groups of keys come last.
@@ -41,6 +42,10 @@ extension DrillStep {
     }
     fault = try kind.read(section)
     duration = section.has("duration") ? try section.span("duration") : nil
+    if let ofInstance = try InstanceFault(replacing: fault, in: section) {
+      fault = ofInstance
+      return
+    }
     guard duration == nil || fault.undo != nil else {
       throw section.refusal(of: "duration", "cannot be used with this fault, which has no end of its own")
     }

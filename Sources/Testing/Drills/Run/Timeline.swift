@@ -18,6 +18,7 @@ struct Timeline: Sendable {
   var loadEnd: Span?
   /// Around a command: chooses the moment and the target by what the application calls.
   var aim: ApplicationAim?
+  var instances: InstanceSteps?
   let notes: @Sendable (String) -> Void
 
   /// Returns when the last step has ended. Where one fails, or the task is cancelled, the others are broken off, and
@@ -33,6 +34,9 @@ struct Timeline: Sendable {
   private func run(_ place: Int, from start: ContinuousClock.Instant) async throws {
     var step: DrillStep = steps[place]
     try await TaskTimer.sleep(until: start + .nanoseconds(step.at.nanoseconds))
+    if let instances, let fault = step.fault as? InstanceFault {
+      return try await instances.carryOut(fault, for: step.duration)
+    }
     let leeway: Span = aim == nil ? .zero : ApplicationAim.leeway(of: place, in: steps)
     try await aim?.awaitCall(within: leeway)
     let asked: ContinuousClock.Instant = .now

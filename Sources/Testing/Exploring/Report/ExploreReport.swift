@@ -1,5 +1,6 @@
 internal import Bytes
 internal import CallAnalysis
+internal import Drills
 package import Items
 internal import OS
 package import ReportKit

@@ -1,5 +1,6 @@
 internal import CallAnalysis
 internal import Client
+internal import Drills
 internal import Environment
 internal import OS
 

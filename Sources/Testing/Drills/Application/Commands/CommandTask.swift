@@ -28,6 +28,11 @@ package struct CommandTask: Sendable {
   /// Gives no warning, and returns when the command is dead. False if it ended by itself first.
   @discardableResult package nonisolated(nonsending) func kill() async -> Bool {
     fate.isKilled.store(true, ordering: .releasing)
+    return await stop()
+  }
+
+  /// The same with SIGTERM first.
+  package nonisolated(nonsending) func stop() async -> Bool {
     task.cancel()
     return await task.value.end == .stopped
   }

@@ -11,9 +11,17 @@ struct ApplicationDrillReport: DrillOutcome {
   private let evidence: ApplicationEvidence
   private let calls: ApplicationReport
   private let cost: CostEstimate
+  private var lanes: InstanceLanes?
 
   init(_ drill: Drill, _ evidence: ApplicationEvidence, _ calls: ApplicationReport) {
-    let calls = calls.ignoring(drill.application.ignored).accepting(drill.application.accepted)
+    var (evidence, calls) = (evidence, calls)
+    if let instances = InstanceJudge(drill.application, evidence) {
+      let judge = LeaseJudge(instances.history)
+      lanes = InstanceLanes(instances, judge)
+      evidence.runs = instances.runs
+      calls.add(instances.findings(by: judge))
+    }
+    calls = calls.ignoring(drill.application.ignored).accepting(drill.application.accepted).joiningCauses()
     sheet = ApplicationJudge(drill: drill, evidence: evidence, calls: calls).sheet
     self.evidence = evidence
     self.calls = calls
@@ -53,11 +61,13 @@ struct ApplicationDrillReport: DrillOutcome {
 
   /// What the verdict leaves out.
   private var remarks: [String] {
-    var remarks: [String] = []
+    var remarks: [String] = [InstanceJudge(sheet.drill.application, evidence)?.remark].compactMap { $0 }
     if !unchecked.isEmpty {
       remarks.append("This built-in drill expects these only of its own load: \(unchecked.joined(separator: ", ")).")
     }
-    if calls.findings.contains(where: { !$0.kind.isLoss }), sheet.drill.application.findingsMax == nil {
+    if calls.findings.contains(where: { !$0.kind.isLoss && $0.kind != .noProgress }),
+      sheet.drill.application.findingsMax == nil
+    {
       remarks.append("Only findings of lost data change the verdict, unless the drill expects findings_max.")
     }
     if verdict == .held, calls.mayHideLoss, evidence.afterwards == nil {
@@ -70,7 +80,10 @@ struct ApplicationDrillReport: DrillOutcome {
     let uses: [String] = sheet.bands.compactMap { band in band.use.map { "\(band.text): \($0)" } }
     let lines = (uses + remarks + (calls.tail.map { ["The slowest calls: \($0.headline)"] } ?? [])).map { "  \($0)\n" }
       .joined()
-    return "\(sheet.text(isColoured: isColoured))\(lines)\n\(calls.text)\n\(cost.text(showsTable: showsCostTable))"
+    let parts = [
+      sheet.text(isColoured: isColoured) + lines, lanes?.text, calls.text, cost.text(showsTable: showsCostTable),
+    ]
+    return parts.compactMap { $0 }.joined(separator: "\n")
   }
 
   var json: [UInt8] {
@@ -85,8 +98,11 @@ struct ApplicationDrillReport: DrillOutcome {
       writer.member("toSeconds", run.toSeconds)
       if let failure: String = run.failure { writer.member("failure", failure) }
       if run.wasKilled { writer.member("killed", true) }
+      if run.isExcused { writer.member("struck", true) }
+      if let instance = run.instance { writer.member("instance", instance) }
       writer.endObject()
     }
+    lanes?.writeMembers(to: &writer)
     writer.key("application")
     writer.value(calls.json)
     writer.key("tail")
@@ -101,7 +117,7 @@ struct ApplicationDrillReport: DrillOutcome {
     let notes: [String] = remarks.map { "<p class=\"run\">\(HTMLText.escaped($0))</p>\n" }
     let place: String = sheet.topology.map { "topology \($0), " } ?? ""
     return sheet.page(
-      about: "\(place)around \(program)", above: notes.joined() + (hasFindings ? calls.html : ""),
+      about: "\(place)around \(program)", above: notes.joined() + (lanes?.html ?? "") + (hasFindings ? calls.html : ""),
       below: [charts, calls.tail?.html ?? "", hasFindings ? "" : calls.html, cost.html])
   }
 

@@ -1,3 +1,4 @@
+internal import CallAnalysis
 internal import OS
 
 /// What a drill around a command has seen, besides the calls.
@@ -11,6 +12,8 @@ struct ApplicationEvidence: Sendable {
   /// The tries of each probe.
   var probes: [[CommandRun]] = []
   var faults: [FaultEvidence] = []
+  /// Nil unless several instances ran.
+  var leases: LeaseHistory?
   /// What happened to processes without a step that did it.
   var surprises: [String] = []
   /// Why the timeline did not run to its end.

@@ -32,6 +32,7 @@ struct ApplicationJudge {
 
   private var plan: ApplicationPlan { drill.application }
   private var counted: FindingJudge { FindingJudge(plan: plan, calls: calls) }
+  private var instances: InstanceJudge? { InstanceJudge(plan, evidence) }
   private var broken: [FaultEvidence] { evidence.faults.filter { !$0.action.isRepair } }
 
   private func gaps(in sheet: VerdictSheet) -> [String] {
@@ -41,11 +42,11 @@ struct ApplicationJudge {
     }
     let isUnused: Bool = drill.timeline.isEmpty && calls.sightings.allSatisfy { $0.kind == .control }
     if isUnused { return ["every read and write was refused as invalid, or named a missing table"] + unmeasured }
-    return idle + sheet.bands.compactMap(\.gap) + evidence.surprises + unmeasured
+    return idle + sheet.bands.compactMap(\.gap) + evidence.surprises + (instances?.gaps ?? []) + unmeasured
   }
 
   private var rows: [VerdictRow] {
-    let last: [VerdictRow?] = [afterwards, findings, counted.lossRow, convergence]
+    let last: [VerdictRow?] = [afterwards, findings, counted.lossRow, instances?.progress, convergence]
     return [command] + traffic + evidence.probes.indices.flatMap { probe($0) } + limits + last.compactMap { $0 }
   }
 
@@ -54,19 +55,21 @@ struct ApplicationJudge {
       expected: plan.isService ? "the service keeps running" : "the command exits with 0",
       meaning: plan.isService ? "Until the drill ends it." : "In every run.", evidence: "no run came to its end")
     let runs: [CommandRun] = evidence.runs
-    let ended = runs.filter { !$0.wasKilled }
+    let ended = runs.filter(\.counts)
     guard !ended.isEmpty else { return row }
-    let failed: Int? = runs.firstIndex { $0.failure != nil }
+    let failed: Int? = runs.firstIndex { $0.counts && $0.failure != nil }
     row.isHeld = failed == nil
     row.output = output(of: runs)
     row.measured = plan.isService ? "\(failed == nil)" : "\(ended.count { $0.failure == nil }) of \(ended.count) runs"
     row.evidence =
-      failed.map { "run \($0 + 1) \(story(of: runs[$0]))" } ?? "\(calls.calls) calls in \(Self.shown(evidence.seconds))"
-    if let failed, failed > 0, broken.isEmpty {
+      failed.map { "\(runs[$0].name(at: $0)) \(story(of: runs[$0]))" }
+      ?? "\(calls.calls) calls in \(Self.shown(evidence.seconds))"
+    if let failed, failed >= plan.instances, broken.isEmpty {
       row.evidence += "; the command must be able to run again on the same tables"
     }
-    if ended.count < runs.count {
-      row.evidence += "; not counted: \(ApplicationReport.counted(runs.count - ended.count, "killed run"))"
+    let uncounted = [(runs.count(where: \.wasKilled), "killed run"), (runs.count(where: \.isExcused), "struck run")]
+    for (count, noun) in uncounted where count > 0 {
+      row.evidence += "; not counted: \(ApplicationReport.counted(count, noun))"
     }
     return row
   }
@@ -86,8 +89,10 @@ struct ApplicationJudge {
   }
 
   private func output(of runs: [CommandRun]) -> String {
-    runs.enumerated().filter { !$1.output.isEmpty }.map { "Run \($0 + 1) \(story(of: $1)):\n\($1.output)" }
-      .joined(separator: "\n")
+    runs.enumerated().filter { !$1.output.isEmpty }.map {
+      "R\($1.name(at: $0).dropFirst()) \(story(of: $1)):\n\($1.output)"
+    }
+    .joined(separator: "\n")
   }
 
   private var limits: [VerdictRow] {

@@ -16,7 +16,7 @@ enum FaultMeeting {
     guard !fault.action.isRepair else { return band }
     band.gap =
       band.gap.map { "'\(band.text)' proves nothing: \($0)" } ?? Ruling.flaw(of: fault, until: band.toSeconds ?? end)
-    guard band.gap == nil else { return band }
+    guard band.gap == nil, !(fault.action is InstanceFault) else { return band }
     let (from, to): (Double, Double) = span(of: fault, end: end)
     let during: [CallSighting] = calls.filter { $0.toSeconds >= from && $0.fromSeconds <= to }
     let met = during.filter { fault.routes?.meets($0, fault.action) ?? false } + failovers(fault, calls, from, to)

@@ -1,8 +1,8 @@
-internal import Client
+package import Client
 internal import Glibc
 internal import OS
 
-/// Shows a program a later time of day, through libfaketime.
+/// Shows a program another time of day, through libfaketime.
 package enum ShiftedClock {
   private static let folders = [
     "/usr/lib/x86_64-linux-gnu", "/usr/lib/aarch64-linux-gnu", "/usr/lib64", "/usr/lib", "/usr/local/lib",
@@ -19,19 +19,56 @@ package enum ShiftedClock {
       var bytes = try? Files.read(path)
     else { return nil }
     if let name = bytes.firstRange(of: Array("clock_nanosleep".utf8)) { bytes[name.lowerBound] = UInt8(ascii: "_") }
-    var template = Array("\(variables["TMPDIR"] ?? "/tmp")/gantry-clock-XXXXXX".utf8CString)
+    guard let descriptor = namelessFile() else { return nil }
+    do { try Files.write(bytes, to: descriptor, "a copy of libfaketime") } catch { return nil }
+    return sharedPath(of: descriptor)
+  }()
+
+  /// The clock of programs that run already. They read its offset from a file whenever they ask for the time.
+  final class Dial: Sendable {
+    private let descriptor: Int32
+
+    /// Nil without the library.
+    init?() {
+      guard isInstalled, let descriptor = namelessFile() else { return nil }
+      self.descriptor = descriptor
+      guard set(offsetMs: 0) else { return nil }
+    }
+
+    deinit { close(descriptor) }
+
+    /// Every offset has the same length, so one write replaces the last.
+    func set(offsetMs: Int) -> Bool {
+      let digits = String(abs(offsetMs) / 1_000)
+      let line = (offsetMs < 0 ? "-" : "+") + String(repeating: "0", count: max(0, 6 - digits.count)) + digits + "\n"
+      return pwrite(descriptor, line, line.utf8.count, 0) == line.utf8.count
+    }
+
+    func loaded(into variables: [String: String]) -> [String: String] {
+      guard let library else { return variables }
+      var loaded = loading(library, into: variables, ahead: 0)
+      loaded["FAKETIME"] = nil
+      loaded["FAKETIME_TIMESTAMP_FILE"] = sharedPath(of: descriptor)
+      loaded["FAKETIME_NO_CACHE"] = "1"
+      return loaded
+    }
+  }
+
+  private static func namelessFile() -> Int32? {
+    var template = Array("\(Program.ownVariables["TMPDIR"] ?? "/tmp")/gantry-clock-XXXXXX".utf8CString)
     let descriptor = mkstemp(&template)
     guard descriptor >= 0 else { return nil }
     unlink(template)
     _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC)
-    do { try Files.write(bytes, to: descriptor, "a copy of libfaketime") } catch { return nil }
-    return "/proc/\(getpid())/fd/\(descriptor)"
-  }()
+    return descriptor
+  }
 
-  static var isInstalled: Bool { library != nil }
+  private static func sharedPath(of descriptor: Int32) -> String { "/proc/\(getpid())/fd/\(descriptor)" }
+
+  package static var isInstalled: Bool { library != nil }
 
   /// Some programs do not bear the library, so it is loaded only where the clock is ahead.
-  static func shifting(_ variables: [String: String], by seconds: Double) -> [String: String] {
+  package static func shifting(_ variables: [String: String], by seconds: Double) -> [String: String] {
     guard seconds > 0, let library else { return variables }
     return loading(library, into: variables, ahead: seconds)
   }
@@ -63,7 +100,7 @@ package enum ShiftedClock {
   }
 
   /// Whether a request was signed by a clock that is about so far ahead. Nil if it has no date.
-  static func isAhead(_ request: HTTPRequest, by seconds: Double) -> Bool? {
+  package static func isAhead(_ request: HTTPRequest, by seconds: Double) -> Bool? {
     let halfway = SigningTime(secondsSince1970: SigningTime.now.secondsSince1970 + Int(seconds / 2))
     return request.headers.first { $0.name.lowercased() == "x-amz-date" }.map { $0.value > halfway.description }
   }
