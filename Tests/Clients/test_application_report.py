@@ -53,8 +53,6 @@ def test_each_mistake_of_the_careless_application_is_found(tmp_path: pathlib.Pat
         ("retry-without-backoff", "PutItem", "application"),
         ("unprocessed-dropped", "BatchWriteItem", None),
         ("unprocessed-dropped", "BatchGetItem", None),
-        ("repeated-write", "UpdateItem", "sdk"),
-        ("repeated-write", "UpdateItem", "application"),
         ("repeated-write", "TransactWriteItems", "application"),
         ("page-not-continued", "Query", None),
         ("scan-for-query", "Scan", None),
@@ -82,7 +80,7 @@ def test_a_doubled_change_misses_the_drill_unless_it_is_accepted(tmp_path, monke
     file = tmp_path / "accept.yaml"
     file.write_text("accept: [{kind: applied-twice, table: Orders, attribute: n, reason: gaps-are-fine}]")
     part, forms = observe(tmp_path, "--accept", str(file), *command)
-    assert [found["kind"] for found in part["accepted"]] == ["applied-twice", "repeated-write"]
+    assert [found["kind"] for found in part["accepted"]] == ["applied-twice"]
     assert part["findings"] == [] and part["accepted"][0]["history"]
     assert all("gaps-are-fine" in form and "private-" not in form for form in forms)
 

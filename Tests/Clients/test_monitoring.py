@@ -41,7 +41,9 @@ def test_each_alert_is_tested_says_what_to_do_and_is_in_its_section_of_the_manua
 
 
 def test_each_drill_has_its_expected_alerts():
-    assert set(expected.DRILLS) == {file.stem for file in (ROOT / "Cluster/drills").rglob("*.yaml")}
+    # A drill of instances strikes only the user's program, and no alert watches that.
+    files = [file for file in (ROOT / "Cluster/drills").rglob("*.yaml") if "\ninstances:" not in file.read_text()]
+    assert set(expected.DRILLS) == {file.stem for file in files}
     names = {alert["alert"].removeprefix("Gantry") for alert in ALERTS}
     assert all(drill.must | drill.may <= names for drill in expected.DRILLS.values())
 

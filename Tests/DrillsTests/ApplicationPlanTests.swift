@@ -11,8 +11,9 @@ import Testing
 struct ApplicationPlanTests {
   private static let kill = "timeline: [{at: 1s, fault: kill}]\n"
 
-  @Test(arguments: BuiltIn.applicationDrills.names) func aBuiltInDrillAllowsNoFindings(name: String) throws {
-    #expect(try Drill.load(name).application.findingsMax == 0)
+  @Test(arguments: BuiltIn.applicationDrills.names) func aBuiltInDrillLimitsFindingsOrStalls(name: String) throws {
+    let plan = try Drill.load(name).application
+    #expect(plan.instances > 1 ? plan.stallMsMax != nil : plan.findingsMax == 0)
   }
 
   @Test(arguments: [

@@ -11,7 +11,7 @@ struct FindingJudgeTests {
       ApplicationFinding(kind: $0, operation: "PutItem", table: "t", count: 1, fromSeconds: 0, toSeconds: 1, detail: "")
     }
     calls.doubts = calls.findings
-    return FindingJudge(plan: plan, calls: calls)
+    return FindingJudge(plan: plan, calls: calls.joiningCauses())
   }
 
   @Test func aLossIsMissedUnlessFindingsMaxRulesOnIt() {
@@ -24,6 +24,20 @@ struct FindingJudgeTests {
   @Test func aRiskAndItsProofCountOnce() {
     #expect(judge([.repeatedWrite, .appliedTwice], max: 1).count == 1)
     #expect(judge([.repeatedWrite, .appliedTwice], max: 1, kinds: ["repeated-write"]).lossRow == nil)
+  }
+
+  @Test func oneCauseIsOneFinding() {
+    #expect(judge([.appliedTwice, .repeatedWrite]).calls.findings.map(\.kind) == [.appliedTwice])
+    #expect(judge([.lostUpdate, .formerHolderWrote]).calls.findings.map(\.kind) == [.formerHolderWrote])
+  }
+
+  @Test func twoMistakesShareTheirAdvice() {
+    var calls = judge([.appliedTwice]).calls
+    calls.findings += judge([.repeatedWrite]).calls.findings
+    calls.findings[1].table = "other"
+    calls.doubts = []
+    #expect(calls.joiningCauses().findings.count == 2)
+    #expect(calls.text.ranges(of: "A write may have taken effect").count == 1)
   }
 
   @Test func doubtsAboutDataCountOnlyByName() {

@@ -27,7 +27,7 @@ struct InstanceAccess: Sendable {
   var hasWritten: Bool { isWrite && ending == .done }
   var names: Set<String> { access.changed.union(access.values.keys) }
   /// Equal for writes that probably come from one line of the application.
-  var shape: Int { digestOf(table, access.action, names) }
+  var shape: Int { digestOf(table, access.action, names, access.tested) }
   var hasExpiry: Bool { access.values.keys.contains(where: setsExpiry) }
 
   func setsExpiry(_ name: String) -> Bool { secondsAhead(name) ?? 0 >= Self.clockStepSeconds }
