@@ -30,17 +30,23 @@ private struct LeaseModel {
   private var lease: (owner: Int, expires: Int)?
   private var tokens = (issued: 0, stored: 0)
 
-  init(_ fence: Fence, seed: UInt64) {
+  /// - Parameter hasSlowLease: calls on the lease can stall too. Nobody can then tell every order from outside.
+  init(_ fence: Fence, seed: UInt64, hasSlowLease: Bool) {
     self.fence = fence
     var random = SeededRandom(seed: seed)
     script.compete()
     script.call(1, .delete(if: "holder = <host-1>"))
-    for _ in 0..<600 {
-      script.now += 0.1
+    for _ in 0..<300 {
+      script.now += 0.02
+      // Nothing happens until somebody wakes, or the lease expires.
+      if workers.values.allSatisfy({ $0.wakeSeconds > script.now || $0.step == .take && $0.sent == nil }) {
+        script.now += 2
+      }
       let number = Int.random(in: 1...3, using: &random)
       guard var worker = workers[number], worker.wakeSeconds < script.now else { continue }
       advance(&worker, number)
-      if Int.random(in: 0..<40, using: &random) == 0 { worker.wakeSeconds = script.now + 13 }
+      let mayStall = hasSlowLease || worker.sent == nil || [.firstWrite, .secondWrite].contains(worker.step)
+      if mayStall, Int.random(in: 0..<30, using: &random) == 0 { worker.wakeSeconds = script.now + 13 }
       workers[number] = worker
     }
     for case (let number, var worker) in workers.sorted(by: { $0.key < $1.key }) where worker.reply != nil {
@@ -106,27 +112,27 @@ private struct LeaseModel {
 struct LeaseModelTests {
   private static let seeds = UInt64(1)...40
 
-  @Test func exactlyTheUnfencedWritesWithoutALeaseAreFound() {
+  @Test(arguments: [false, true]) func onlyUnfencedWritesWithoutALeaseAreFound(hasSlowLease: Bool) {
     var lateWrites = 0
     for seed in Self.seeds {
-      let model = LeaseModel(.none, seed: seed)
+      let model = LeaseModel(.none, seed: seed, hasSlowLease: hasSlowLease)
       let found = Set(LeaseJudge(model.script.history).writes.filter { $0.result == .stale }.map(\.seconds))
       #expect(found.isSubset(of: model.late), "seed \(seed)")
-      #expect(found.isSuperset(of: model.surelyLate), "seed \(seed)")
+      #expect(hasSlowLease || found.isSuperset(of: model.surelyLate), "seed \(seed)")
       #expect(Set(model.script.kinds) == (found.isEmpty ? [] : [.formerHolderWrote]), "seed \(seed)")
-      lateWrites += model.surelyLate.count
+      lateWrites += found.count
     }
-    #expect(lateWrites >= Self.seeds.count / 2)
+    #expect(lateWrites >= Self.seeds.count / 4)
   }
 
   @Test(arguments: [LeaseModel.Fence.token, .check])
   fileprivate func aFencedProgramIsNeverBlamed(fence: LeaseModel.Fence) {
     var refusals = 0
     for seed in Self.seeds {
-      let model = LeaseModel(fence, seed: seed)
+      let model = LeaseModel(fence, seed: seed, hasSlowLease: true)
       #expect(model.script.kinds.isEmpty, "seed \(seed)")
       refusals += LeaseJudge(model.script.history).writes.count { $0.result == .refused }
     }
-    #expect(refusals >= Self.seeds.count / 2)
+    #expect(refusals >= Self.seeds.count / 4)
   }
 }

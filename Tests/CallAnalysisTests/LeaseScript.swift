@@ -45,11 +45,12 @@ struct LeaseScript {
       var values: [String: Any] = [:]
       var body = #"{"TableName":"\#(table)","\#(member)":\#(json(item.merging(["pk": key]) { $1 }))"#
       for case (let name, let text?) in [("UpdateExpression", change), ("ConditionExpression", condition)] {
-        let expression = text.replacing(/<([\w-]+)>/) { match in
-          let placeholder = ":v\(values.count)"
-          values[placeholder] = Int(match.1).map { $0 as Any } ?? String(match.1)
+        let expression = text.split(separator: " ").map { word -> String in
+          guard word.hasPrefix("<"), word.hasSuffix(">") else { return String(word) }
+          let (placeholder, value) = (":v\(values.count)", String(word.dropFirst().dropLast()))
+          values[placeholder] = Int(value).map { $0 as Any } ?? value
           return placeholder
-        }
+        }.joined(separator: " ")
         body += #","\#(name)":"\#(expression)""#
       }
       if !values.isEmpty { body += #","ExpressionAttributeValues":\#(json(values))"# }

@@ -1,5 +1,6 @@
 """Drills around several instances of a program that works under a lock."""
 
+import glob
 import json
 import pathlib
 import shlex
@@ -10,6 +11,7 @@ import pytest
 from clusters import BINARY
 
 LEDGER = [sys.executable, "-B", str(pathlib.Path(__file__).parent / "applications/locked_ledger.py")]
+needs_faketime = pytest.mark.skipif(not glob.glob("/usr/lib/*/faketime"), reason="libfaketime is not installed")
 
 
 def drill(folder, name, *options, work, command=LEDGER):
@@ -84,6 +86,7 @@ def test_only_a_fence_stops_a_late_write(tmp_path, lock, name, write):
 
 
 @pytest.mark.long
+@needs_faketime
 @pytest.mark.parametrize(("lock", "write"), [("long", "unfenced"), ("long", "fenced"), ("library", "unfenced")])
 def test_a_clock_that_is_ahead_harms_only_an_unfenced_expiry(tmp_path, lock, write):
     report = drill(tmp_path, "waiter-clock-ahead", "--service", work=f"{lock} {write}")
@@ -92,6 +95,7 @@ def test_a_clock_that_is_ahead_harms_only_an_unfenced_expiry(tmp_path, lock, wri
 
 
 @pytest.mark.long
+@needs_faketime
 def test_a_program_that_ignores_the_clock_makes_the_drill_invalid(tmp_path):
     file = drill_file(tmp_path, "{at: 0s, fault: clock, target: 2, offset: 1m, duration: 3s}")
     report = drill(tmp_path, file, "--service", work="expiring fenced", command=["env", "-u", "LD_PRELOAD", *LEDGER])

@@ -10,6 +10,9 @@ struct InstanceAccess: Sendable {
   /// A signature has whole seconds, so the present time can seem to be up to one second ahead.
   static let clockStepSeconds = 1.0
 
+  /// No lease is shorter.
+  private static let slowSeconds = 1.0
+
   let actor: InstanceRun
   let operation: String
   var from: Double
@@ -25,6 +28,8 @@ struct InstanceAccess: Sendable {
   var table: String { access.use.table.name }
   var isWrite: Bool { access.action != .read }
   var hasWritten: Bool { isWrite && ending == .done }
+  /// A whole lease may have passed before or after the moment at which it took effect.
+  var isSlow: Bool { to - from >= Self.slowSeconds }
   var names: Set<String> { access.changed.union(access.values.keys) }
   /// Equal for writes that probably come from one line of the application.
   var shape: Int { digestOf(table, access.action, names, access.tested) }

@@ -21,7 +21,8 @@ struct LeaseItem {
     // A call takes effect at an unknown moment between its beginning and its answer. With takes as late as possible and
     // all else as early as possible, the terms of a correct lease never overlap.
     func moment(_ step: (access: InstanceAccess, role: Role)) -> Double {
-      step.role == .take ? step.access.to : step.access.from
+      let mayTake = step.role == .take || step.role == .renewal && step.access.isSlow
+      return mayTake ? step.access.to : step.access.from
     }
     for (access, role) in Self.roles(accesses, isNamed: isNamed).sorted(by: { moment($0) < moment($1) }) {
       switch role {
@@ -68,6 +69,7 @@ struct LeaseItem {
 
   private mutating func hold(_ write: InstanceAccess) {
     if let current, isHeld(by: write.actor) { return terms[current].renew(by: write) }
+    if let current, write.isSlow, write.from < terms[current].last.to { return mayHold(write) }
     displace(by: write, isBlind: endClaims(at: write))
     terms.append(LeaseTerm(write))
     current = terms.count - 1
@@ -77,7 +79,7 @@ struct LeaseItem {
   private mutating func mayHold(_ write: InstanceAccess) {
     guard !isHeld(by: write.actor), unsureClaims[write.actor] == nil else { return }
     unsureClaims[write.actor] = terms.count
-    terms.append(LeaseTerm(write))
+    terms.append(LeaseTerm(write, isUnsure: true))
   }
 
   private mutating func release(_ write: InstanceAccess) {

@@ -16,19 +16,30 @@ package struct LeaseJudge {
     var doubt: String?
   }
 
-  /// If fewer of a kind of writes are made without a lease, the lease may still be meant to protect them.
-  private static let strayShareMax = 0.1
+  /// Who makes one kind of write.
+  private struct ShapeUse {
+    /// If fewer are made without a lease, the lease may still be meant to protect them.
+    private static let strayShareMax = 0.1
+
+    let isMostlyLeased: Bool
+    let hasOneWriter: Bool
+
+    init(_ writes: [LeasedWork.Write]) {
+      isMostlyLeased = Double(writes.count(where: \.claims.isEmpty)) <= Double(writes.count) * Self.strayShareMax
+      hasOneWriter = Set(writes.map(\.entry.actor)).count == 1
+    }
+  }
 
   private let history: LeaseHistory
   /// By their places in the history's work.
   private var offences: [Int: Offence] = [:]
   private let writesByItem: [Int: [LeasedWork.Write]]
-  private let writesByShape: [Int: [LeasedWork.Write]]
+  private let shapes: [Int: ShapeUse]
 
   package init(_ history: LeaseHistory) {
     self.history = history
     writesByItem = Dictionary(grouping: history.work.writes.filter(\.entry.hasWritten), by: \.entry.item)
-    writesByShape = Dictionary(grouping: history.work.writes, by: \.entry.shape)
+    shapes = Dictionary(grouping: history.work.writes, by: \.entry.shape).mapValues(ShapeUse.init)
     for (place, write) in history.work.writes.enumerated() { offences[place] = offence(write) }
   }
 
@@ -75,21 +86,19 @@ package struct LeaseJudge {
     let entry = write.entry
     let claims = write.claims.map { history.terms[$0] }
     guard entry.hasWritten, let term = claims.last, claims.allSatisfy({ $0.isLost(at: entry.from) }),
-      !term.wasOverwritten
+      !term.wasOverwritten, let use = shapes[entry.shape], write.isProtected || use.isMostlyLeased
     else { return nil }
     let newer = newerWrite(than: entry, after: term)
     // A fence refuses the write only once the new holder has left its token.
     if entry.isConditional, newer == nil { return nil }
-    let alike = writesByShape[entry.shape] ?? []
     let reason = entry.isConditional ? "its condition let it overwrite the new holder's write" : "it had no fence"
     var offence = Offence(write: entry, term: term, reason: reason)
     if !write.isProtected {
-      let isRarelyFree = Double(alike.count(where: \.claims.isEmpty)) <= Double(alike.count) * Self.strayShareMax
-      guard isRarelyFree, newer != nil else { return nil }
+      guard newer != nil else { return nil }
       offence.doubt = "a few such writes are made without the lease too"
     } else if let newer, !newer.names.isDisjoint(with: entry.access.pinned.keys) {
       offence.doubt = "it tested a version, so it may have built on that write"
-    } else if alike.allSatisfy({ $0.entry.actor == entry.actor }) {
+    } else if use.hasOneWriter {
       offence.doubt = "no other holder made such a write, so it may not need the lease"
     }
     return offence

@@ -1,6 +1,8 @@
 /// The time in which one run of an instance held a lease, and then perhaps still believed so.
 struct LeaseTerm: Sendable {
   let take: InstanceAccess
+  /// The take got no answer, or one so late that another run may have taken the lease after it.
+  let isUnsure: Bool
   /// The take or the latest renewal.
   private(set) var last: InstanceAccess
   /// The write of another run that ended it.
@@ -13,15 +15,14 @@ struct LeaseTerm: Sendable {
   private(set) var wasOnlyRenewed = false
   private var longestRenewalGap = 0.0
 
-  init(_ take: InstanceAccess) {
+  init(_ take: InstanceAccess, isUnsure: Bool = false) {
     self.take = take
+    self.isUnsure = isUnsure
     last = take
   }
 
   var actor: InstanceRun { take.actor }
   var lease: Int { take.item }
-  /// The take got no answer, so the run may hold the lease or not.
-  var isUnsure: Bool { take.ending != .done }
   var end: Double { min(claimEnd, displacedBy?.to ?? .infinity) }
 
   func isLost(at seconds: Double) -> Bool { displacedBy.map { $0.to < seconds } ?? false }

@@ -6,9 +6,7 @@ internal import Synchronization
 final class InstanceAim: Sendable {
   struct Choice {
     var instance: Int
-    /// The calls of a holder wait at the endpoint, so it cannot give its lease up before the fault.
-    var isHeld = false
-    /// The first of these calls, if it is a write under the lease.
+    /// The holder's write that waits at the endpoint.
     var write: CaughtWrite?
     /// The holder makes protected writes, but none came.
     var hasMissedWrite = false
@@ -20,6 +18,7 @@ final class InstanceAim: Sendable {
   }
 
   static let leaseLookInterval = Duration.milliseconds(200)
+  private static let noHolder = "no instance held the lease"
   private static let leasePatience = Duration.seconds(30)
   private static let callPatience = Duration.seconds(10)
   /// For the first write of a holder, which may never make one.
@@ -43,9 +42,12 @@ final class InstanceAim: Sendable {
     get async { await endpoint.leases(in: plan.leaseTable, since: origin) }
   }
 
+  /// The calls of a holder wait at the endpoint when it returns, so that it cannot give its lease up before the fault.
+  /// A shifted clock needs no such moment.
+  ///
   /// - Parameter isFree: whether no other step is striking that instance.
-  func choose(_ target: InstanceFault.Target, isFree: (Int) -> Bool) async throws -> Choice {
-    switch target {
+  func choose(for fault: InstanceFault, isFree: (Int) -> Bool) async throws -> Choice {
+    switch fault.target {
     case .number(let number):
       guard isFree(number) else { throw NoTarget(reason: "another step was still striking it") }
       try await awaitCall(of: number)
@@ -55,15 +57,17 @@ final class InstanceAim: Sendable {
         let holders = history.holders
         return (1...plan.instances).first { isFree($0) && !holders.contains($0) }.map { Choice(instance: $0) }
       }
+    case .holder where fault.shiftsClock:
+      return try await awaitLeases(or: Self.noHolder) { $0.holders.first(where: isFree).map { Choice(instance: $0) } }
     case .holder:
       while isCatching.exchange(true, ordering: .acquiring) {
         try await TaskTimer.sleep(for: ApplicationAim.lookInterval)
       }
       defer { isCatching.store(false, ordering: .releasing) }
-      let history = try await awaitLeases(or: "") { $0 }
+      let history = try await awaitLeases(or: Self.noHolder) { $0 }
       let patience = history.hasProtectedWrites ? Self.leasePatience : Self.firstWritePatience
       if let choice = try await catchWrite(until: .now + patience) { return choice }
-      var choice = try await awaitLeases(or: "no instance held the lease") {
+      var choice = try await awaitLeases(or: Self.noHolder) {
         try await hold($0.holders.first(where: isFree))
       }
       choice.hasMissedWrite = history.hasProtectedWrites
@@ -118,7 +122,7 @@ final class InstanceAim: Sendable {
     guard let instance else { return nil }
     await endpoint.setPassage(of: instance, to: .held)
     try await TaskTimer.sleep(for: Self.settling)
-    if await leases.holders.contains(instance) { return Choice(instance: instance, isHeld: true) }
+    if await leases.holders.contains(instance) { return Choice(instance: instance) }
     await endpoint.setPassage(of: instance, to: .open)
     return nil
   }

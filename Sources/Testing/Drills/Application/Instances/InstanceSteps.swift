@@ -44,7 +44,7 @@ final class InstanceSteps: Sendable {
     func claim(_ instance: Int) -> Claim { Claim(instance: instance, isOfClock: planned.shiftsClock) }
     let choice: InstanceAim.Choice
     do {
-      choice = try await aim.choose(planned.target) { instance in !claims.withLock { $0.contains(claim(instance)) } }
+      choice = try await aim.choose(for: planned) { instance in !claims.withLock { $0.contains(claim(instance)) } }
     } catch let error as InstanceAim.NoTarget {
       return end(begin(planned), Proof(gap: error.reason))
     }
@@ -87,7 +87,7 @@ final class InstanceSteps: Sendable {
       switch fault.effect {
       case .pause: try await pause(instance, choice) { try await last() }
       case .cut(let rejects): try await cut(instance, choice, rejects: rejects) { try await last() }
-      case .clock(let offsetMs): try await shift(instance, choice, byMs: offsetMs, during: last)
+      case .clock(let offsetMs): try await shift(instance, byMs: offsetMs, during: last)
       case .kill, .stop, .restart:
         try await end(instance, choice, by: fault.effect, staysDown: duration == nil && fault.effect != .restart) {
           try await last()
@@ -167,12 +167,11 @@ final class InstanceSteps: Sendable {
   }
 
   private func shift(
-    _ instance: CommandInstance, _ choice: InstanceAim.Choice, byMs offsetMs: Int,
+    _ instance: CommandInstance, byMs offsetMs: Int,
     during last: (() async -> Void) async throws -> Void
   ) async throws -> Proof {
     let isSet = instance.clock?.set(offsetMs: offsetMs) == true
     defer { _ = instance.clock?.set(offsetMs: 0) }
-    if choice.isHeld { await endpoint.setPassage(of: instance.number, to: .open) }
     guard isSet else { return Proof(gap: "libfaketime is not installed, or LD_PRELOAD has it already") }
     let before = await endpoint.activity(of: instance.number).calls
     var hasObeyed = false
