@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Drills
+internal import Exploring
 
 /// The options of `explore` that only the pytest plugin gives.
 struct WorkerOptions: ParsableArguments {
