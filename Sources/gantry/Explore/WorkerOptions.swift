@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Drills
 internal import Exploring
 
 /// The options of `explore` that only the pytest plugin gives.
