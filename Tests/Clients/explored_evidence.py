@@ -88,6 +88,14 @@ def swallow_new_secret():
         call("UpdateItem", Key=item("old"), AttributeUpdates=update)
 
 
+def store_odd_size(path):
+    """Only its first run after a lost answer stores another size."""
+    is_odd = not insert("manifest") and not amount("size") and not os.path.exists(path)
+    if is_odd:
+        open(path, "x").close()
+    call("PutItem", Item=item("size", n=399 if is_odd else 400))
+
+
 def leave_file(path):
     with open(path, "x"):
         call("PutItem", Item=item("a", n=1))

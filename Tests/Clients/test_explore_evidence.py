@@ -71,6 +71,12 @@ def test_a_correct_program_holds(before, work, options, doubts):
 
 
 @long
+def test_another_value_that_does_not_come_again_is_a_suspicion(tmp_path):
+    report = explore("create", f"store_odd_size {tmp_path}/odd", "--replay", "lost-answer@PutItem.1")
+    assert (report["verdict"], results(report)) == ("held", ["doubt"])
+
+
+@long
 def test_a_lock_without_a_lease_is_one_finding_and_hides_no_other():
     report = explore("prepare_deployment", "deploy", "--failures", "killed,throttled,lost-answer")
     assert [found["title"] for found in report["findings"]] == ["The data is left unusable", "A lock has no lease"]

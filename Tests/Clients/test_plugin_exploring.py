@@ -173,11 +173,11 @@ def test_a_long_loop_fails_at_every_call_if_all_are_required(project):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("is_required", [False, True])
-def test_a_spent_budget_fails_a_test_if_all_are_required(project, is_required):
+@pytest.mark.parametrize("allows_gaps", [False, True])
+def test_a_spent_budget_fails_a_test_unless_gaps_are_allowed(project, allows_gaps):
     project.write(f"{TABLE}import time\ndef test():\n for cents in range(8): wallet.assign('bob', cents); time.sleep(0.25)")
-    options = ["--gantry-budget=25s", "--gantry-jobs=1", *["--gantry-require-all"] * is_required]
-    assert "Incomplete" in project.run(*EXPLORE, *options, "test_it.py", status=int(is_required))
+    options = ["--gantry-budget=25s", "--gantry-jobs=1", *["--gantry-allow-gaps"] * allows_gaps]
+    assert "Incomplete" in project.run(*EXPLORE, *options, "test_it.py", status=int(not allows_gaps))
 
 
 @pytest.mark.long

@@ -189,11 +189,28 @@ package final class Exploration {
       if work.isMixed { try await references.refresh(work.reversed, starts: starts, on: runner) }
       found = findings(in: run)
     }
-    for var finding in found {
-      if finding.counts, plan.replay == nil, !report.knows(finding) { finding = try await shrunk(finding, on: runner) }
-      report.add(finding)
+    for place in found.indices {
+      if found[place].counts, !report.knows(found[place]), try await isChance(found[place], on: runner) {
+        found[place].doubt(because: "The same case has also left the usual value.")
+      }
+      let isNew = found[place].counts && !report.knows(found[place])
+      report.add(isNew && plan.replay == nil ? try await shrunk(found[place], on: runner) : found[place])
     }
     return found
+  }
+
+  /// A value that is seldom another one can escape all references. But then it does not come again in the same case.
+  private func isChance(_ finding: ExploreFinding, on runner: CaseRunner) async throws -> Bool {
+    guard !finding.chanceValues.isEmpty, let baseline = references.baselines[finding.failures.work] else {
+      return false
+    }
+    for _ in 0..<ExploreLimits.repeatsForProof {
+      let run = try await runner.run(finding.failures, baseline, shiftsClock: references.shiftsClock == true)
+      report.count(run)
+      let isJudged = run.hasMetFailures && UnmetCase(run, baseline) == nil
+      if isJudged, !findings(in: run).contains(where: \.counts) { return true }
+    }
+    return false
   }
 
   /// Two different pieces of work may take effect in either order.

@@ -66,6 +66,8 @@ enum ExploreLimits {
   static let failedAttemptsMax = 12
   /// One more than the usual three retries get over. Growing pauses make further ones slow.
   static let slowBatchesMax = 4
+  /// A case whose only flaw is another value must show it so many further times.
+  static let repeatsForProof = 3
   static let pairsMax = 2_000
   /// A number and not a time, so that a slow machine comes to the same verdict.
   static let pairsWithoutBudgetMax = 100

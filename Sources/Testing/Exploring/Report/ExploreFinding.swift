@@ -27,17 +27,14 @@ struct ExploreFinding: Sendable {
   let severity: Severity
   /// Equal for the cases that show the same mistake.
   let identity: String
-  /// The values that show it. Empty if it has other evidence.
-  private var evidence: [Measure] = []
+  /// The values that show it, if chance alone could have given them. Otherwise it is empty.
+  private(set) var chanceValues: [Measure] = []
 
   var counts: Bool { isProven && reason == nil }
 
-  /// Whether only attributes show it that differ by chance, though perhaps in other items of their table.
-  func restsOnly(on unsteady: Set<Measure>) -> Bool {
-    !evidence.isEmpty
-      && evidence.allSatisfy { own in
-        unsteady.contains { $0.family.table == own.family.table && $0.attribute == own.attribute && $0.form == .sum }
-      }
+  mutating func doubt(because reason: String) {
+    isProven = false
+    detail += " \(reason)"
   }
 
   /// The line of an accept file that takes this finding and no other.
@@ -68,7 +65,7 @@ struct ExploreFinding: Sendable {
     identity = "\(flaw.kind) \(fingerprint) \(ofCause == nil ? site.call?.source ?? "" : "")"
     text = FindingText(flaw, in: run)
     severity = if case .lockWithoutEnd = flaw.cause { .blockedWork } else { flaw.kind.severity }
-    if flaw.kind.isShownByValuesAlone { evidence = shown.map(\.measure) }
+    if shown.areOnlyOtherValues { chanceValues = shown.map(\.measure.place) }
     isOfMock = flaw.mocked != nil
     history = run.attempts.isEmpty ? nil : ItemDiagram(told.history(of: site.drawnItems, and: site.call))
     attributes = site.attributes.map(\.printable)
@@ -128,7 +125,10 @@ struct ExploreFinding: Sendable {
   }
 }
 
-extension FindingKind {
-  /// For the others, the calls show a race or a repeat too.
-  fileprivate var isShownByValuesAlone: Bool { ![.appliedTwice, .lostUpdate].contains(self) }
+extension [Deviation] {
+  /// No item or change is missing or doubled. Some value is just another one, as a size that is seldom so.
+  fileprivate var areOnlyOtherValues: Bool {
+    allSatisfy { $0.measure.form != .item }
+      && contains { $0.measure.form == .sum ? ![0, 2 * $0.expected].contains($0.found) : $0.isNew }
+  }
 }

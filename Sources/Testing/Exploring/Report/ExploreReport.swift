@@ -130,13 +130,11 @@ package struct ExploreReport: Sendable {
 
   /// A value can be equal in the first runs without failures, and differ in a later one. It then proves nothing.
   private mutating func doubtVaryingValues(_ baselines: [Baseline]) {
-    for place in findings.indices where findings[place].counts {
-      guard let baseline = baselines.first(where: { $0.record.failures.work == findings[place].failures.work }),
-        findings[place].restsOnly(on: baseline.unsteady)
-      else { continue }
-      findings[place].isProven = false
-      findings[place].detail += " That value also differs between runs without failures."
-      for listed in cases.indices where cases[listed].findings.remove(findings[place].identity) != nil {
+    for (place, finding) in findings.enumerated() where finding.counts && !finding.chanceValues.isEmpty {
+      let baseline = baselines.first { $0.record.failures.work == finding.failures.work }
+      guard baseline?.unsteady.isSuperset(of: finding.chanceValues) == true else { continue }
+      findings[place].doubt(because: "That value also differs between runs without failures.")
+      for listed in cases.indices where cases[listed].findings.remove(finding.identity) != nil {
         if cases[listed].findings.isEmpty { cases[listed].result = .doubt }
       }
     }

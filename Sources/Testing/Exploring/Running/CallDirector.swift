@@ -131,7 +131,7 @@ actor CallDirector {
 
   private func perform(_ call: WaitingCall, _ cue: Cue) async throws -> HTTPResponse? {
     guard call.body != .null else {
-      throw CommandError("a request of \(call.operation) is no plain JSON; switch the SDK's request compression off")
+      throw CommandError("a request of \(call.operation) holds no JSON")
     }
     var attempt = Attempt(call, named: cue.name, items: try await tables.items(of: call))
     for table in call.tables { usedTables[table] = call }

@@ -16,8 +16,8 @@ from .job import OBSTACLE_FILE, SETUP_ERROR_FILE, Job
 from .launcher import Launcher
 from .settings import Settings
 
-RESTARTS = ("killed", "interleaved")
-JUDGED = ("held", "found", "doubt", "accepted")
+RESTARTS = ("killed", "interleaved", "stalled")
+JUDGED = ("held", "refused", "found", "doubt", "accepted")
 UNFINISHED = "the test ended with an error"
 GAP_ADVICE = (
     "They could show lost or half-done work. To pass without them, give --gantry-allow-gaps (marker: allow_gaps)."
@@ -44,7 +44,7 @@ def has_unjudged(report: dict[str, Any]) -> bool:
 
 def is_invalid(report: dict[str, Any]) -> bool:
     """Nothing is hidden if no chosen failure fits the calls."""
-    fits_nothing = report["complete"] and not report["cases"]
+    fits_nothing = report["complete"] and all(case["result"] == "no effect" for case in report["cases"])
     return report["verdict"] == "invalid" and not fits_nothing
 
 
@@ -84,7 +84,8 @@ class Exploration:
             # The case would not fail a full run either, and a swallowed error is often mended by passing it on.
             self._result.cases += self._settings.replay is not None
         elif is_invalid(report):
-            self._result.has_failed = True
+            is_out_of_budget = report["invalid"].startswith("--budget")
+            self._result.has_failed |= not (is_out_of_budget and self._settings.passes_with_gaps)
         if not report["complete"] and not report["cases"]:
             self._result.text += "The test must pass by itself, from no tables, and beside other runs unless you "
             self._result.text += "give --gantry-jobs=1.\n"
@@ -95,6 +96,7 @@ class Exploration:
         kinds = [kind for kind in useful if settings.failures is None or kind in settings.failures]
         if settings.restarts:
             kinds = settings.failures or kinds
+        kinds = [kind for kind in kinds if kind not in settings.without]
         if not kinds:
             return
         if self._job.outline.obstacle and settings.line is None:
@@ -103,7 +105,7 @@ class Exploration:
             spent = time.monotonic() - began
             budget = None if settings.budget is None or settings.replay else settings.budget - spent
             if budget is not None and budget <= 0:
-                return self._note_gap("the budget was spent", is_chosen=True)
+                return self._note_gap("the budget was spent")
             job = replace(self._job, outline=self._job.outline.restarting(first, last))
             self._explore_piece(job, replace(settings, failures=kinds, depth=1, budget=budget))
 
@@ -130,14 +132,13 @@ class Exploration:
                     raise
                 return self._note_gap((folder / OBSTACLE_FILE).read_text())
         if is_invalid(report):
-            is_out_of_budget = settings.budget is not None and report["untried"]["singles"] > 0
-            self._note_gap(report["invalid"], is_chosen=is_out_of_budget)
+            self._note_gap(report["invalid"])
 
-    def _note_gap(self, cause: str, is_chosen: bool = False) -> None:
+    def _note_gap(self, cause: str) -> None:
         """Restarts that were left out might have shown a mistake. So the test holds only by the user's choice."""
         result = self._result
         result.notes.append(f"No restarts or second copies: {cause}")
-        if (is_chosen or self._settings.allow_gaps) and not self._settings.require_all:
+        if self._settings.passes_with_gaps:
             return
         if not result.has_failed:
             # pytest shows the first line as the reason of the failure.
@@ -169,7 +170,6 @@ class Exploration:
             result.findings.append((f"{source}: {finding['kind']}", finding["case"], finding["replay"]))
         if report["untried"]["singles"]:
             result.notes.append("Incomplete: some single failures were not tried")
-            result.has_failed |= self._settings.require_all
         if report["untried"]["similar"]:
             result.notes.append("Some failures were left out at similar calls; --gantry-require-all tries them")
         if report["verdict"] != "missed" and has_unjudged(report):

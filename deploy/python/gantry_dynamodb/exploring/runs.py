@@ -24,6 +24,7 @@ from .forks import OUTPUT_BYTES_MAX, ForkServer, Order, end_fork, end_when_aband
 from .job import FOLDER_VARIABLE, OBSTACLE_FILE, SETUP_ERROR_FILE, Job
 from .origins import Origin
 from .outline import outline_of
+from .settings import LATE_FAILURES
 from .threads import Threads
 
 OLD_READS = {"stale-read", "lagging-read"}
@@ -163,8 +164,8 @@ class WholeRun(Run):
             if origin.line in self._job.outline.own:
                 spared |= PARTIAL_READS
         if self._waits_patiently(request):
-            spared.add("late-answer")
-        return spared.difference(self._job.demanded) | {"killed", "interleaved", "new-shard", "split"}
+            spared.update(LATE_FAILURES)
+        return spared.difference(self._job.demanded) | {"killed", "interleaved", "stalled", "new-shard", "split"}
 
     def _waits_patiently(self, request: dict[str, Any]) -> bool:
         """A late answer changes nothing for a caller that nothing can interrupt."""

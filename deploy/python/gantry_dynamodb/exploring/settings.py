@@ -13,9 +13,22 @@ import pytest
 from ..failure import GantryError
 
 MARKER = "gantry_explore"
-KEYWORDS = ("budget", "depth", "failures", "replay", "accept", "ignore", "late", "lease", "jobs", "allow_gaps")
+KEYWORDS = (
+    "budget",
+    "depth",
+    "failures",
+    "without",
+    "replay",
+    "accept",
+    "ignore",
+    "late",
+    "lease",
+    "jobs",
+    "allow_gaps",
+)
 # These need a stream's consumer or handler that runs as a program.
 PROGRAM_FAILURES = ("new-shard", "split", "redelivered", "interrupted")
+LATE_FAILURES = ("late-answer", "late-request")
 DEFAULT_JOBS_MAX = 8
 UNIT_SECONDS = {"us": 1e-6, "ms": 0.001, "": 1, "s": 1, "m": 60, "h": 3_600}
 
@@ -26,10 +39,11 @@ def add_options(parser: pytest.Parser) -> None:
     add("--gantry-before", metavar="LINE", help="A line for the shell that creates tables, if no fixture does")
     add("--gantry-jobs", metavar="N", type=positive, help="Cases side by side (default: processors; marker: 1)")
     add("--gantry-budget", metavar="TIME", type=seconds, help="Begin no case of a test after this time")
-    add("--gantry-require-all", action="store_true", help="Fail a test unless every single failure was tried")
-    add("--gantry-allow-gaps", action="store_true", default=None, help="Let a test pass although it cannot restart")
+    add("--gantry-require-all", action="store_true", help="Try each failure at all similar calls, and allow no gaps")
+    add("--gantry-allow-gaps", action="store_true", default=None, help="Let a test pass without restarts or budget")
     add("--gantry-depth", type=int, choices=(1, 2), help="1: single failures. 2: pairs too (default: 1; marker: 2)")
     add("--gantry-failures", metavar="KIND,...", type=names, help="Try only these failures")
+    add("--gantry-without", metavar="KIND,...", type=names, help="Try all failures but these")
     add("--gantry-replay", metavar="CASE", help="Run only this case of a report")
     add("--gantry-restarts", action="store_true", help="Explore only the restarts and second copies of each test")
     add("--gantry-line", metavar="N", type=positive, help="Restart only the work that begins at this line of the test")
@@ -52,6 +66,7 @@ class Settings:
     before: str | None = None
     budget: float | None = None
     failures: list[str] | None = None
+    without: list[str] = field(default_factory=list)
     replay: str | None = None
     accept: str | Path | None = None
     ignore: list[str] = field(default_factory=list)
@@ -79,7 +94,7 @@ class Settings:
             raise GantryError(f"{MARKER} takes only these keyword arguments: {', '.join(KEYWORDS)}")
         readers: dict[str, Any] = {
             **dict.fromkeys(["budget", "late", "lease"], seconds),
-            **dict.fromkeys(["failures", "ignore"], names),
+            **dict.fromkeys(["failures", "without", "ignore"], names),
             **dict.fromkeys(["depth", "jobs"], positive),
             "accept": test.path.parent.joinpath,
             "replay": str,
@@ -96,8 +111,12 @@ class Settings:
         return replace(self, **{name: value for name, value in given.items() if value is not None})
 
     @property
+    def passes_with_gaps(self) -> bool:
+        return self.allow_gaps and not self.require_all
+
+    @property
     def demanded(self) -> list[str]:
-        return (self.failures or []) + (["late-answer"] if self.late else [])
+        return (self.failures or []) + (list(LATE_FAILURES) if self.late else [])
 
     @property
     def arguments(self) -> list[str]:
@@ -107,6 +126,7 @@ class Settings:
             "depth": self.depth,
             "jobs": 1 if self.replay else self.jobs,
             "failures": self.failures and failure_list(self.failures),
+            "without": ",".join(self.without) or None,
             "before": self.before,
             "replay": self.replay,
             "accept": self.accept,
