@@ -189,7 +189,7 @@ def test_no_report_takes_the_place_of_a_script(tmp_path):
         (["--", "true"], "AWS_ENDPOINT_URL"),
         (["--", *PROGRAM, "add"], "exited with 1 without any failure"),
         (["--before", line("create"), "--budget", "1ms", "--", *PROGRAM, "add"], "--budget"),
-        (["--before", line("create"), "--replay", "killed@PutItem.7", "--", *PROGRAM, "add"], "did not reach"),
+        (["--before", line("create"), "--replay", "killed@PutItem.7", "--", *PROGRAM, "add"], "did not make that call"),
         (
             ["--before", line("create"), "--failures", "throttled", "--", *PROGRAM, "hang_after_error"],
             "not end in time",

@@ -120,11 +120,13 @@ enum UnmetCase: String, Sendable, CaseIterable {
     guard let place = run.attempts.firstIndex(where: { $0.failure == .interleaved }) else { return false }
     let held = run.attempts[place]
     let earlier = run.attempts[..<place]
+    // As a consumer that finds its queue empty, because the first copy has the message.
+    let hasFinished = !run.attempts[place...].contains { $0.process == 1 } && run.processes.last?.end.isSuccess == true
     let changed = Set(earlier.filter { $0.process == 0 }.flatMap(\.changes).map(\.item))
     return earlier.contains { other in
       guard other.process == 1 else { return false }
       let hasMetWork = other.hasFailedCondition || changed.contains { other.hasSeen($0) || other.change(of: $0) != nil }
-      return run.failures.work.isMixed || other.group == held.group || hasMetWork
+      return run.failures.work.isMixed || other.group == held.group || hasMetWork || hasFinished
     }
   }
 }

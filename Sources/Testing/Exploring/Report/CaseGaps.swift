@@ -91,7 +91,8 @@ struct CaseGaps {
   private func reason(_ gap: ListedCase) -> String {
     let unmet = gap.unmet ?? .notCompared
     let kind = gap.failures.steps.last?.kind.rawValue ?? ""
-    let choice = unmet.mayBeDamage || unmet == .unfinishedTest ? "" : ". To do without it, give --without \(kind)"
+    let canBeLeftOut = !unmet.mayBeDamage && unmet != .unfinishedTest && plan.replay == nil
+    let choice = canBeLeftOut ? ". To do without it, give --without \(kind)" : ""
     return "at \(gap.failures) \(unmet.rawValue)\(choice)"
   }
 }
