@@ -150,7 +150,7 @@ package final class Exploration {
     report.cases[place].note(found, of: run, references.baselines[work] ?? baseline)
     let result = report.cases[place].result
     showIfReplayed(run)
-    notes("\(place + 1) of \(report.cases.count)  \(run.failures): \(result.rawValue)")
+    notes("\(place + 1) of \(report.cases.count)  \(run.failures): \(result.text)")
     guard plan.triesPairs, plan.replay == nil, run.failures.steps.count == 1,
       [.held, .refused, .doubt, .notJudged].contains(result)
     else { return }

@@ -4,7 +4,7 @@ internal import ReportKit
 extension ApplicationReport {
   static let operationHeader: [String] = ["operation", "calls", "failed", "SDK retries", "p50 ms", "p99 ms", "max ms"]
   static let gapHeading = "Not judged (check this data with 'afterwards')"
-  static let doubtHeading: String = "Worth a look (not counted: a correct application can send the same calls)"
+  static let doubtHeading: String = "Suspicions (not counted: a correct application can send the same calls)"
 
   /// The part "Your application" for a terminal.
   public var text: String {
@@ -31,7 +31,7 @@ extension ApplicationReport {
 
   var headline: String {
     "\(Self.counted(calls, "call")), \(failedCalls) failed, \(Self.counted(findings.count, "finding"))"
-      + (doubts.isEmpty ? "" : ", \(doubts.count) worth a look")
+      + (doubts.isEmpty ? "" : ", \(Self.counted(doubts.count, "suspicion"))")
   }
 
   var operationRows: [[String]] {

@@ -45,12 +45,12 @@ extension [Flaw] {
 }
 
 /// The order of findings in a report.
-enum Severity: Comparable {
+enum FindingSeverity: Comparable {
   case destroyedData, lostData, wrongData, blockedWork, wrongAnswer
 }
 
 extension FindingKind {
-  var severity: Severity {
+  var severity: FindingSeverity {
     switch self {
     case .dataDestroyed, .missingObject: .destroyedData
     case _ where isLoss: .lostData

@@ -67,7 +67,7 @@ struct LockJudge {
     if !hasWaitedOutLease, mayStillExpire {
       flaw.isProven = false
       flaw.detail += " The item holds a time, and the command's clock could not be shifted. Set --lease to wait for it."
-    } else if let seconds = run.processes.last?.secondsPassed, seconds > 0 {
+    } else if hasMetLease, let seconds = run.processes.last?.secondsPassed, seconds > 0 {
       flaw.detail += " That was still so \(Int(seconds.rounded(.up))) s later; --lease lets more time pass."
     }
     return flaw

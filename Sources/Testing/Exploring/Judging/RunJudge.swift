@@ -45,7 +45,7 @@ struct RunJudge {
   }
 
   private var againstUsualRun: [Flaw] {
-    let data = (data ?? KeptValues(baseline: baseline, run: run).flaw).map(allowingGaps).map(shard.renaming)
+    let data = (data ?? KeptValueJudge(baseline: baseline, run: run).flaw).map(allowingGaps).map(shard.renaming)
     var found = [data.map(namingDestruction)].compactMap { $0 }
     if let objects = ObjectJudge(baseline: baseline, run: run)?.flaw {
       // The item without its object is what makes the tables differ.

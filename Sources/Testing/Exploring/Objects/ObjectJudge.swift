@@ -56,7 +56,7 @@ struct ObjectJudge {
     guard !differences.isEmpty else { return nil }
     let losses = differences.map { $0.filter(isLoss) }
     if !losses.contains(where: \.isEmpty) { return loss(losses[0][0]) }
-    if var kept = KeptValues(baseline: baseline, run: run).flaw, let item = kept.item {
+    if var kept = KeptValueJudge(baseline: baseline, run: run).flaw, let item = kept.item {
       kept.detail = "The command exited with 0, but an object has kept its old content."
       return about(baseline.mask.family(of: item), kept)
     }

@@ -13,6 +13,9 @@ enum CaseResult: String, Sendable {
   /// The command did not end in time, the case could not happen, or no run without failures shows what its data should be.
   case notJudged = "not judged"
 
+  /// For people.
+  var text: String { self == .doubt ? "suspicion" : rawValue }
+
   var wasTried: Bool { ![.noEffect, .notReached, .notTried].contains(self) }
   var wasJudged: Bool { wasTried && self != .notJudged }
 }

@@ -24,7 +24,7 @@ struct ExploreFinding: Sendable {
   let fingerprint: String
   private(set) var isOfMock = false
   let text: FindingText
-  let severity: Severity
+  let severity: FindingSeverity
   /// Equal for the cases that show the same mistake.
   let identity: String
   /// The values that show it, if chance alone could have given them. Otherwise it is empty.

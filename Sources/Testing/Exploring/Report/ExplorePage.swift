@@ -67,7 +67,7 @@ package struct ExplorePage {
         let results = own.filter { $0.failures.has(kind) }.map(\.result)
         let worst = [.found, .notJudged, .notReached, .doubt, .accepted, .refused, .held, .noEffect, .notTried].first(
           where: results.contains)
-        return worst == .found ? "FOUND" : worst?.rawValue ?? "-"
+        return worst == .found ? "FOUND" : worst?.text ?? "-"
       }
       let more = group.count > 1 ? " +\(group.count - 1)" : ""
       let work = group.work == WorkChoice() ? "" : "\(FailureCase(work: group.work)) "
@@ -117,7 +117,7 @@ package struct ExplorePage {
       body += "<section><h2>\(title)</h2>\n\(findings.map(html).joined())</section>\n"
     }
     let rows = coverage
-    let cases = report.cases.map { ["\($0.failures)", $0.result.rawValue] }
+    let cases = report.cases.map { ["\($0.failures)", $0.result.text] }
     body += """
       <section><h2>What was tried</h2>
       \(rows.first.map { HTMLText.table($0, Array(rows.dropFirst()), words: $0.count) } ?? "")

@@ -172,7 +172,7 @@ struct ApplicationJudge {
     let count: Int = counted.count
     let isInDoubt: Bool = plan.afterwards == nil && count + counted.doubts > bound
     let doubt: String? =
-      isInDoubt ? "the calls under 'Worth a look' may be mistakes; check the data with 'afterwards'" : nil
+      isInDoubt ? "the suspicions may be mistakes; check the data with 'afterwards'" : nil
     var row: VerdictRow = VerdictRow(
       expected: "findings_max: \(bound)", meaning: "Mistakes that the application's calls show.",
       isHeld: count <= bound,

@@ -4,7 +4,7 @@ internal import OS
 /// Finds a missing update of a value that differs between runs, such as a time or a hash. Pure.
 ///
 /// Nothing tells what such a value should be. But every run without failures has replaced it, and this run has not.
-struct KeptValues {
+struct KeptValueJudge {
   let baseline: Baseline
   let run: RunRecord
 
