@@ -93,6 +93,17 @@ struct RunJudgeTests {
     #expect(script.verdicts(RunScript.baseline(book)).joined() == verdict)
   }
 
+  @Test(arguments: [(true, "crashed"), (false, "")])
+  func aCopyMustNotReportAnErrorForWorkThatIsStored(isStored: Bool, verdict: String) {
+    func append(_ script: inout RunScript) { script.write("row \(script.record.processes.count)", ["state": "new"]) }
+    var script = RunScript("interleaved@PutItem.1")
+    append(&script)
+    script.exit(0)
+    if isStored { append(&script) }
+    script.exit(1)
+    #expect(script.verdicts(RunScript.baseline(repeats: true, append)).joined() == verdict)
+  }
+
   @Test func twoCopiesMayDeleteOneItem() {
     let items: [String: RunScript.Attributes] = ["session": ["user": "ann"]]
     let work: (inout RunScript) -> Void = {

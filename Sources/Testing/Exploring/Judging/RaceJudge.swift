@@ -8,7 +8,7 @@ struct RaceJudge {
   let run: RunRecord
 
   var flaw: Flaw? {
-    guard run.hasSucceeded else { return leftover }
+    guard run.hasSucceeded else { return falseError ?? leftover }
     let all = baseline.deviations(of: run, from: baseline.twice)
     var found = run.outdatedWrites.compactMap { place, item in
       run.attempts[place].hasWritten ? overwrite(run.attempts[place], item, all) : surrender(at: place, item, all)
@@ -21,6 +21,15 @@ struct RaceJudge {
       found.append(Flaw(.wrongResult, isProven: false, "The result depends on how the copies take turns.", all))
     }
     return found.mostTelling
+  }
+
+  /// The work of both copies is stored, and no answer was lost. A caller that believes the error does the work again.
+  private var falseError: Flaw? {
+    // A holder that stalled may rightly say that it has lost its lease.
+    guard run.failures.has(.interleaved), baseline.record.hasSucceeded, !run.changes.isEmpty else { return nil }
+    let fits = [baseline.once, baseline.twice].map { baseline.deviations(of: run, from: $0).isEmpty }
+    guard fits == [false, true] else { return nil }
+    return Flaw(.crashed, "One copy reported an error, although its work is stored and no answer was lost.")
   }
 
   /// A copy may report a conflict. It should then leave all of its work, or none.

@@ -123,10 +123,12 @@ enum UnmetCase: String, Sendable, CaseIterable {
     // As a consumer that finds its queue empty, because the first copy has the message.
     let hasFinished = !run.attempts[place...].contains { $0.process == 1 } && run.processes.last?.end.isSuccess == true
     let changed = Set(earlier.filter { $0.process == 0 }.flatMap(\.changes).map(\.item))
+    let hasChangedObjects = earlier.contains { $0.process == 0 && $0.mocked?.changes.isEmpty == false }
     return earlier.contains { other in
       guard other.process == 1 else { return false }
       let hasMetWork = other.hasFailedCondition || changed.contains { other.hasSeen($0) || other.change(of: $0) != nil }
-      return run.failures.work.isMixed || other.group == held.group || hasMetWork || hasFinished
+      let hasMetObjects = hasChangedObjects && other.tables == [StoredObjects.service]
+      return run.failures.work.isMixed || other.group == held.group || hasMetWork || hasMetObjects || hasFinished
     }
   }
 }

@@ -45,7 +45,8 @@ extension RunRecord {
         let label = index == 0 ? "" : "item \(index + 1): "
         states.append(label + attempt.state(of: drawn[index], &versions[index]))
       }
-      if attempt.failure != nil || isShort || !states.isEmpty {
+      let isLastOfFailedStart = ends.contains(place) && !processes[attempt.process].end.isSuccess
+      if attempt.failure != nil || isShort || isLastOfFailedStart || !states.isEmpty {
         var step = ItemDiagram.Step(
           actor: actor, call: "\(attempt.call)\(attempt.isRetry ? " again" : "")", result: attempt.result,
           version: states.joined(separator: "; "), isMarked: attempt.failure != nil)
