@@ -53,6 +53,7 @@ def test_each_mistake_of_the_careless_application_is_found(tmp_path: pathlib.Pat
         ("retry-without-backoff", "PutItem", "application"),
         ("unprocessed-dropped", "BatchWriteItem", None),
         ("unprocessed-dropped", "BatchGetItem", None),
+        ("repeated-write", "UpdateItem", "application"),
         ("repeated-write", "TransactWriteItems", "application"),
         ("page-not-continued", "Query", None),
         ("scan-for-query", "Scan", None),
