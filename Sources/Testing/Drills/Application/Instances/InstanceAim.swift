@@ -43,7 +43,7 @@ final class InstanceAim: Sendable {
   }
 
   /// The calls of a holder wait at the endpoint when it returns, so that it cannot give its lease up before the fault.
-  /// A shifted clock needs no such moment.
+  /// Its own clock is shifted without that.
   ///
   /// - Parameter isFree: whether no other step is striking that instance.
   func choose(for fault: InstanceFault, isFree: (Int) -> Bool) async throws -> Choice {
@@ -53,17 +53,23 @@ final class InstanceAim: Sendable {
       try await awaitCall(of: number)
       return Choice(instance: number)
     case .waiter:
-      return try await awaitLeases(or: "no instance was without a lease") { history in
-        let holders = history.holders
-        return (1...plan.instances).first { isFree($0) && !holders.contains($0) }.map { Choice(instance: $0) }
+      // A waiter whose clock is ahead may take the lease at once. Then the holder's write must still be on its way.
+      let history = try await awaitLeases(or: Self.noHolder) { $0 }
+      let catches = fault.shiftsClock && history.hasProtectedWrites
+      let write = catches ? try await catchWrite(until: .now + Self.firstWritePatience)?.write : nil
+      do {
+        return try await awaitLeases(or: "no instance was without a lease") { history in
+          let holders = history.holders
+          let waiter = (1...plan.instances).first { isFree($0) && !holders.contains($0) }
+          return waiter.map { Choice(instance: $0, write: write) }
+        }
+      } catch {
+        if let write { await endpoint.setPassage(of: write.instance, to: .open) }
+        throw error
       }
     case .holder where fault.shiftsClock:
       return try await awaitLeases(or: Self.noHolder) { $0.holders.first(where: isFree).map { Choice(instance: $0) } }
     case .holder:
-      while isCatching.exchange(true, ordering: .acquiring) {
-        try await TaskTimer.sleep(for: ApplicationAim.lookInterval)
-      }
-      defer { isCatching.store(false, ordering: .releasing) }
       let history = try await awaitLeases(or: Self.noHolder) { $0 }
       let patience = history.hasProtectedWrites ? Self.leasePatience : Self.firstWritePatience
       if let choice = try await catchWrite(until: .now + patience) { return choice }
@@ -102,6 +108,10 @@ final class InstanceAim: Sendable {
   }
 
   private func catchWrite(until deadline: ContinuousClock.Instant) async throws -> Choice? {
+    while isCatching.exchange(true, ordering: .acquiring) {
+      try await TaskTimer.sleep(for: ApplicationAim.lookInterval)
+    }
+    defer { isCatching.store(false, ordering: .releasing) }
     while .now < deadline {
       await endpoint.catchWrite(under: leases)
       var caught: CaughtWrite?

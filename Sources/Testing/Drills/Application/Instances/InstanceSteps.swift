@@ -20,6 +20,8 @@ final class InstanceSteps: Sendable {
 
   /// After a takeover, the new holder gets so long to write the item that the former one was about to write.
   private static let newHolderSeconds = 3.0
+  /// A waiter with a shifted clock gets so long to take the lease. Much longer would let short leases expire anyway.
+  private static let theftSeconds = 1.0
   /// Calls that were sent before a pause or a kill have arrived by then.
   private static let lastCalls = Duration.milliseconds(500)
   /// A signature has whole seconds, and takes some time to arrive.
@@ -49,6 +51,7 @@ final class InstanceSteps: Sendable {
       return end(begin(planned), Proof(gap: error.reason))
     }
     guard claims.withLock({ $0.insert(claim(choice.instance)).inserted }) else {
+      if planned.shiftsClock, let write = choice.write { await endpoint.setPassage(of: write.instance, to: .open) }
       return end(begin(planned), Proof(gap: "another step struck the same instance at the same time"))
     }
     var fault = planned
@@ -87,7 +90,7 @@ final class InstanceSteps: Sendable {
       switch fault.effect {
       case .pause: try await pause(instance, choice) { try await last() }
       case .cut(let rejects): try await cut(instance, choice, rejects: rejects) { try await last() }
-      case .clock(let offsetMs): try await shift(instance, byMs: offsetMs, during: last)
+      case .clock(let offsetMs): try await shift(instance, beside: choice.write, byMs: offsetMs, during: last)
       case .kill, .stop, .restart:
         try await end(instance, choice, by: fault.effect, staysDown: duration == nil && fault.effect != .restart) {
           try await last()
@@ -166,12 +169,23 @@ final class InstanceSteps: Sendable {
     return Proof(gap: calls > 0 ? nil : "the instance read and wrote nothing meanwhile", facts: [fact])
   }
 
+  /// Lets the holder's write go on when its lease has been taken, or soon anyway.
+  private func deliver(_ write: CaughtWrite, heldSince began: Double) async throws {
+    while seconds < began + Self.theftSeconds, await aim.leases.takeover(from: write.instance, holdingAt: began) == nil
+    {
+      try await TaskTimer.sleep(for: InstanceAim.leaseLookInterval)
+    }
+    await endpoint.setPassage(of: write.instance, to: .open)
+  }
+
   private func shift(
-    _ instance: CommandInstance, byMs offsetMs: Int,
+    _ instance: CommandInstance, beside write: CaughtWrite?, byMs offsetMs: Int,
     during last: (() async -> Void) async throws -> Void
   ) async throws -> Proof {
+    let began = seconds
     let isSet = instance.clock?.set(offsetMs: offsetMs) == true
     defer { _ = instance.clock?.set(offsetMs: 0) }
+    if let write { try await deliver(write, heldSince: began) }
     guard isSet else { return Proof(gap: "libfaketime is not installed, or LD_PRELOAD has it already") }
     let before = await endpoint.activity(of: instance.number).calls
     var hasObeyed = false
