@@ -10,6 +10,7 @@ struct Flaw {
     /// It holds the operation after which the command gives up.
     case unusableData(lastCall: String)
     case brokenLink(Measure)
+    case unreadChildShard
     case leftover
   }
 

@@ -21,7 +21,9 @@ struct ShardJudge {
   var unreadChild: Flaw? {
     guard run.startsWithoutChild > 1 else { return nil }
     let hasLooked = run.attempts.last { $0.kind == .stream }?.process == run.processes.count - 1
-    return Flaw(.skippedRecords, isProven: hasLooked, "The command never read a child, not even after a restart.")
+    var flaw = Flaw(.skippedRecords, isProven: hasLooked, "The command never read a child, not even after a restart.")
+    flaw.cause = .unreadChildShard
+    return flaw
   }
 
   /// A consumer that ends at its first empty answer may leave the child to its next start. One that polls may not.

@@ -29,6 +29,7 @@ struct CallFingerprint {
     case .formerHolder(let lock): return Self.digest(["lease", name(lock)])
     case .unusableData(let lastCall): return Self.digest(["unusable", lastCall])
     case .brokenLink(let place): return Self.digest(["link", place.family.table, place.attribute])
+    case .unreadChildShard: return Self.digest(["child"] + (site.call?.tables ?? []).map(baseline.mask.masked))
     case .leftover, nil:
       let isBrokenOff = [.halfDone, .dataDestroyed].contains(site.flaw.kind) && !site.flaw.deviations.isEmpty
       return isBrokenOff ? Self.digest(damagedPlaces(at: site)) : nil

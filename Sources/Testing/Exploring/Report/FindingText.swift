@@ -36,7 +36,7 @@ struct FindingText: Sendable {
     case .leftover:
       title = "Something was left behind"
       advice = "That is harmless if nothing reads it. Let a later run, a time to live or a lifecycle rule remove it."
-    case .brokenLink: break
+    case .brokenLink, .unreadChildShard: break
     }
   }
 
