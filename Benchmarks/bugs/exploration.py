@@ -47,8 +47,8 @@ def read(file: Path) -> Exploration:
     report = json.loads(file.read_text())
     is_cut_short = any(case["result"] == "not tried" for case in report["cases"])
     return Exploration(
-        findings=[Finding(found["kind"], found["case"]) for found in report["findings"]],
-        suspicions=[Finding(found["kind"], found["case"]) for found in report["doubts"]],
+        findings=[Finding(found["kind"], case) for found in report["findings"] for case in found["cases"]],
+        suspicions=[Finding(found["kind"], found["cases"][0]) for found in report["doubts"]],
         obstacle=report.get("invalid") or ("some cases were not tried" if is_cut_short else None),
     )
 

@@ -48,6 +48,23 @@ def upload_by_way_of_a_draft():
         s3("DELETE", draft)
 
 
+def prepare_picture():
+    prepare()
+    s3("PUT", "first.png", "a picture")
+    call("PutItem", Item=item("user", file="first.png"))
+
+
+def replace_picture(order):
+    old, new = text("user", "file"), f"{new_id()}.png"
+    steps = {
+        "store": lambda: s3("PUT", new, "a picture"),
+        "name": lambda: call("PutItem", Item=item("user", file=new)),
+        "delete": lambda: s3("DELETE", old),
+    }
+    for step in order.split(","):
+        steps[step]()
+
+
 def swallow_upload():
     with contextlib.suppress(OSError):
         s3("PUT", "bill", "a bill")
@@ -86,6 +103,15 @@ def swallow_new_secret():
     with contextlib.suppress(OSError):
         update = {"secret": {"Action": "PUT", "Value": {"S": new_id()}}}
         call("UpdateItem", Key=item("old"), AttributeUpdates=update)
+
+
+def extend():
+    call("UpdateItem", **change("old", 30 * 86400, "paid_until"))
+
+
+def count_as_leader():
+    if take(30):
+        call("PutItem", Item=item("count", n=amount("count") + 1))
 
 
 def store_odd_size(path):

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-THE_BUG = {"kind": "unprocessed-dropped", "case": "partial-batch@BatchGetItem.1"}
+THE_BUG = {"kind": "unprocessed-dropped", "cases": ["partial-batch@BatchGetItem.1"]}
 
 
 @pytest.mark.parametrize(
@@ -15,7 +15,8 @@ THE_BUG = {"kind": "unprocessed-dropped", "case": "partial-batch@BatchGetItem.1"
         ({"findings": [THE_BUG]}, "FOUND", "BLAMED"),
         ({"doubts": [THE_BUG]}, "MISSED", "CLEAR"),
         ({"findings": [THE_BUG | {"kind": "lost-update"}]}, "MISSED", "CLEAR"),
-        ({"findings": [THE_BUG | {"case": "throttled@BatchGetItem.1"}]}, "MISSED", "CLEAR"),
+        ({"findings": [THE_BUG | {"cases": ["throttled@BatchGetItem.1"]}]}, "MISSED", "CLEAR"),
+        ({"findings": [THE_BUG | {"cases": ["throttled@BatchGetItem.1", *THE_BUG["cases"]]}]}, "FOUND", "BLAMED"),
         ({"invalid": "the command exited with 1"}, "INVALID", "INVALID"),
         ({"cases": [{"result": "not tried"}]}, "INVALID", "INVALID"),
     ],

@@ -30,6 +30,9 @@ def explore(before, work, *options):
         pytest.param("prepare", "swallow_upload", "throttled@s3:PUT.1", "write-given-up", marks=long),
         pytest.param("fill", "rename", "lost-answer@DeleteItem.1", "data-destroyed", marks=long),
         pytest.param("fill", "swallow_new_secret", "throttled@UpdateItem.1", "write-given-up", marks=long),
+        pytest.param("fill", "extend", "lost-answer@UpdateItem.1", "applied-twice", marks=long),
+        pytest.param("create", "count_as_leader", "stalled@PutItem.2", "lost-update", marks=[long, needs_faketime]),
+        pytest.param("prepare_picture", "replace_picture delete,store,name", "killed@s3:PUT.1", "missing-object", marks=long),
         ("create", "transact_anew", "in-progress@TransactWriteItems.1", "applied-twice"),
         pytest.param("create", "count_under_lease", "stalled@PutItem.2", "lost-update", marks=needs_faketime),
         pytest.param("fill_rows", "stop_at_short_page", "short-page@Scan.1", "page-not-continued", marks=long),
@@ -57,6 +60,7 @@ def test_without_a_mock_for_s3_the_report_says_how_to_get_one(monkeypatch):
     ("before", "work", "options", "doubts"),
     [
         ("prepare", "upload_and_keep", ["--jobs", "2"], []),
+        ("prepare_picture", "replace_picture store,name,delete", ["--failures", "killed,unknown-outcome"], []),
         ("prepare", "upload_by_way_of_a_draft", ["--failures", "throttled"], ["Something was left behind"]),
         pytest.param("create", "count_with_fence", ["--failures", "stalled,throttled"], [], marks=needs_faketime),
         ("create", "take_one_of_two", ["--failures", "killed,throttled,in-progress"], []),
@@ -80,6 +84,7 @@ def test_another_value_that_does_not_come_again_is_a_suspicion(tmp_path):
 def test_a_lock_without_a_lease_is_one_finding_and_hides_no_other():
     report = explore("prepare_deployment", "deploy", "--failures", "killed,throttled,lost-answer")
     assert [found["title"] for found in report["findings"]] == ["The data is left unusable", "A lock has no lease"]
+    assert len(report["findings"][1]["cases"]) > 3
 
 
 @long

@@ -105,7 +105,8 @@ struct AnswerJudge {
     let haveAllSucceeded = outcomes.allSatisfy { $0.isAnswered || isExpected($0) }
     let result = run.processes[process]
     // A command may limit its time and its retries.
-    let wasSlowed = run.failures.steps.contains { $0.kind == .slowBatch || $0.kind.isLate }
+    let hasRetriedLong = attempts.count { $0.failure != nil } >= ExploreLimits.failedAttemptsMax
+    let wasSlowed = hasRetriedLong || run.failures.steps.contains { $0.kind == .slowBatch || $0.kind.isLate }
     if haveAllSucceeded, !wasSlowed {
       let detail = "All calls succeeded, but the command \(result.end.text)."
       guard reportsOldData(process) else { return Flaw(.crashed, detail) }

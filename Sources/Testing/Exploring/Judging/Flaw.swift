@@ -4,7 +4,7 @@ internal import CallAnalysis
 struct Flaw {
   /// What is wrong with the program, where more is known than the failed call. All cases with one cause are one finding.
   enum Cause {
-    case lockWithoutEnd(Measure.Family)
+    case lockWithoutEnd(Lock)
     /// It holds the lease.
     case formerHolder(Measure.Family)
     /// It holds the operation after which the command gives up.

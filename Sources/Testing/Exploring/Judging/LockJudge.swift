@@ -76,7 +76,7 @@ struct LockJudge {
   private func blamingLock(_ flaw: Flaw) -> Flaw {
     guard let (lock, item) = blocker else { return flaw }
     var flaw = flaw
-    flaw.cause = .lockWithoutEnd(lock.family)
+    flaw.cause = .lockWithoutEnd(lock)
     flaw.item = item
     return flaw
   }

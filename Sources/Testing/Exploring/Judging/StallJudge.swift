@@ -39,16 +39,20 @@ struct StallJudge {
   var flaw: Flaw? {
     guard hasLostLease else { return nil }
     let written = Set(meanwhile.flatMap(\.allChanges).map(\.item))
-    let late = run.attempts[stall...].filter { $0.process == 0 && $0.hasWritten }
-    let flaws = late.flatMap { write in
-      write.allItems.filter(written.contains).compactMap { overwriting($0, by: write) }
+    let outdated = run.outdatedWrites
+    let late = run.attempts.indices[stall...].filter { run.attempts[$0].process == 0 && run.attempts[$0].hasWritten }
+    let flaws = late.flatMap { place in
+      run.attempts[place].allItems.filter(written.contains).compactMap { item in
+        overwriting(item, by: run.attempts[place], isOutdated: outdated.contains { $0 == (place, item) })
+      }
     }
     var flaw = flaws.mostTelling
     flaw?.cause = .formerHolder(lock.family)
     return flaw
   }
 
-  private func overwriting(_ item: ItemName, by write: Attempt) -> Flaw? {
+  /// - Parameter isOutdated: the former holder had read the item before the new one changed it.
+  private func overwriting(_ item: ItemName, by write: Attempt, isOutdated: Bool) -> Flaw? {
     let family = baseline.mask.family(of: item)
     // The release of a lock is no work.
     if family == lock.family, lock.isTakenAgain, write.allChanges.allSatisfy(changesOnlyLock) { return nil }
@@ -59,7 +63,11 @@ struct StallJudge {
     if related.contains(where: \.isExcess) { return Flaw(.appliedTwice, start + "Only one should.", related, on: item) }
     if !related.isEmpty { return Flaw(.lostUpdate, start + "The new holder's change is lost.", related, on: item) }
     guard !write.isConditional else { return nil }
-    guard write.allChanges.contains(where: { $0.item == item && replacesText($0) }) else {
+    let change = write.allChanges.first { $0.item == item }
+    let mayOnlyAdd = change.map { !replacesText($0) } ?? false
+    // Runs in a row show no loss if the lease is never released, because the second one does nothing.
+    if isOutdated, !mayOnlyAdd { return Flaw(.lostUpdate, start + "It had read the item before that.", on: item) }
+    guard change != nil, !mayOnlyAdd else {
       let detail = start + "That is right if both holders always write the same, or only add."
       return Flaw(.formerHolderWrote, isProven: false, detail, on: item)
     }

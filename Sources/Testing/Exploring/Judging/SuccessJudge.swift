@@ -67,10 +67,15 @@ struct SuccessJudge {
       && baseline.answers.allSatisfy { $0?.isEmpty == false && $0?.difference(to: answer).changed.isEmpty == true }
   }
 
-  /// Shows also where amounts are random.
+  /// Shows also where amounts are random, or are added to a time.
   private var repeatedChange: Flaw? {
     let changes = run.repeatedChanges.compactMap { run.attempts[$0.place].change(of: $0.item) }
-    let change = changes.first { baseline.mask.effect(of: [$0]).keys.contains { baseline.unsteady.contains($0.place) } }
+    let change = changes.first { change in
+      let movesTime = baseline.mask.times.keys.contains {
+        $0.family == baseline.mask.family(of: change.item) && change.attributes.contains($0.attribute)
+      }
+      return movesTime || baseline.mask.effect(of: [change]).keys.contains { baseline.unsteady.contains($0.place) }
+    }
     return change.map { Flaw(.appliedTwice, "Both attempts of the call changed the item.", on: $0.item) }
   }
 }

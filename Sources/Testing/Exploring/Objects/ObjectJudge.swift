@@ -20,9 +20,10 @@ struct ObjectJudge {
 
   var flaw: Flaw? { [brokenLink, lostUpdate, difference].compactMap { $0 }.mostTelling }
 
-  /// It counts only if the follow-up has not mended it.
+  /// A restart may still store an object that is missing. But until it comes, readers are led to a deleted one.
   private var brokenLink: Flaw? {
-    let all = whole.remains.last.map(ObjectLinks(tables).broken) ?? []
+    let each = whole.remains.map(ObjectLinks(tables).broken)
+    let all = (each.last ?? []) + each.joined().filter { $0.looksFinished && $0.deletedObject != nil }
     guard let broken = all.first(where: \.looksFinished) ?? all.first else { return nil }
     let fate = broken.deletedObject == nil ? "was never stored" : "the command has deleted"
     let excuse = broken.looksFinished ? "" : " That is right if the item tells its readers so."
@@ -69,13 +70,16 @@ struct ObjectJudge {
     return flaw
   }
 
-  /// An object is missing, one that was there before is not deleted, or the write of its usual content is missing.
+  /// An object is missing, or the write of its usual content. Or the work is to delete it, and it is still there.
   private func isLoss(_ deviation: Deviation) -> Bool {
     let family = deviation.measure.family
     guard deviation.measure.form == .item else {
       return baseline.writes(of: family, in: run) < baseline.writes(of: family, in: baseline.record.firstProcess)
     }
-    return deviation.expected < 0 ? deviation.found > deviation.expected : deviation.found < deviation.expected
+    guard deviation.expected < 0 else { return deviation.found < deviation.expected }
+    // An object that another has replaced only takes up space.
+    let onlyDeletes = baseline.record.firstProcess.changes.allSatisfy { $0.new == nil }
+    return onlyDeletes && deviation.found > deviation.expected
   }
 
   private func loss(_ deviation: Deviation) -> Flaw {

@@ -25,7 +25,7 @@ struct CallFingerprint {
   func textOfCause(at site: FlawSite) -> String? {
     func name(_ family: Measure.Family) -> String { "\(family.table) \(Self.kind(of: family))" }
     switch site.flaw.cause {
-    case .lockWithoutEnd(let lock): return Self.digest(["lock", name(lock)])
+    case .lockWithoutEnd(let lock): return Self.digest(["lock", name(lock.family)])
     case .formerHolder(let lock): return Self.digest(["lease", name(lock)])
     case .unusableData(let lastCall): return Self.digest(["unusable", lastCall])
     case .brokenLink(let place): return Self.digest(["link", place.family.table, place.attribute])

@@ -1,4 +1,5 @@
 internal import CallAnalysis
+internal import OS
 
 /// The raw values are in reports.
 enum CaseResult: String, Sendable {
@@ -29,12 +30,19 @@ struct ListedCase: Sendable {
   var unmet: UnmetCase?
   /// The identities of its findings that count.
   var findings: Set<String> = []
+  /// A lease still blocked the work after a wait that was shorter than `--lease`.
+  var hasWaitedTooLittle = false
 
   var isSingle: Bool { failures.steps.count == 1 }
 
   /// - Parameter found: with the most telling one first.
   mutating func note(_ found: [ExploreFinding], of run: RunRecord, _ baseline: Baseline) {
     unmet = UnmetCase(run, baseline)
+    let whole = run.continued
+    hasWaitedTooLittle = whole.processes.enumerated().contains { place, start in
+      start.secondsPassed > 0 && !start.hasWaitedOutLease && !start.end.isSuccess
+        && LockJudge(baseline: baseline, run: whole.starts(place + 1)).hasMetLease
+    }
     findings = Set(found.filter(\.counts).map(\.identity))
     if !run.hasMetFailures {
       result = unmet == nil ? .noEffect : .notReached

@@ -51,6 +51,10 @@ package struct ExplorePage {
     if let source = finding.source { lines.append("Source: \(source)") }
     lines += finding.keys.map { "Key: \($0)" }
     lines += finding.values.map { "Value of \($0.name): expected \($0.expected), found \($0.found)" }
+    let others = report.cases(showing: finding).dropFirst()
+    if let first = others.first {
+      lines.append("Also at: \(first)\(others.count > 1 ? ", and \(others.count - 1) more" : "")")
+    }
     if let reason = finding.reason { lines.append("Accepted: \(reason)") }
     return lines
   }

@@ -35,8 +35,6 @@ package struct ExploreReport: Sendable {
   private var limits: [String] = []
   private var unmocked: Set<String> = []
   private var leftOut: [JSONValue] = []
-  /// Work seemed blocked, and got only a short wait.
-  private var hasWaitedTooLittle = false
 
   init(plan: ExplorePlan) { self.plan = plan }
 
@@ -85,7 +83,7 @@ package struct ExploreReport: Sendable {
   var notes: [String] {
     let shown = proven.isEmpty ? invalidity ?? "" : ""
     var notes = limits + gaps.reasons.filter { !shown.hasSuffix($0) }.map { "Not judged: \($0)." }
-    if hasWaitedTooLittle {
+    if cases.contains(where: \.hasWaitedTooLittle) {
       let cause = ShiftedClock.isInstalled ? "the command does not obey libfaketime" : "libfaketime is not installed"
       notes.append("Blocked work got only a short wait, because \(cause). --lease TIME waits for a longer lease.")
     }
@@ -122,10 +120,6 @@ package struct ExploreReport: Sendable {
     runs += run.continued.processes.count
     unmocked.formUnion(run.unmocked)
     ownSeconds.append(run.ownSeconds)
-    let isStillFailing = { (start: CommandResult) in start.secondsPassed > 0 && !start.end.isSuccess }
-    if run.continued.processes.contains(where: { isStillFailing($0) && !$0.hasWaitedOutLease }) {
-      hasWaitedTooLittle = true
-    }
   }
 
   /// A value can be equal in the first runs without failures, and differ in a later one. It then proves nothing.
@@ -165,6 +159,12 @@ package struct ExploreReport: Sendable {
         calls: places.map { calls[$0].call }, tables: calls[places[0]].tables,
         count: places.count { calls[$0].process == 0 }, work: run.failures.work)
     }
+  }
+
+  /// The first is the finding's own.
+  func cases(showing finding: ExploreFinding) -> [FailureCase] {
+    let others = cases.filter { $0.findings.contains(finding.identity) && $0.failures != finding.failures }
+    return [finding.failures] + others.map(\.failures)
   }
 
   func replay(_ finding: ExploreFinding) -> String {
@@ -211,7 +211,7 @@ package struct ExploreReport: Sendable {
       "advice": .text(finding.text.advice), "link": .text(finding.kind.link), "output": .text(finding.output),
       "reason": .text(finding.reason), "attributes": .array(attributes), "expression": .text(finding.expression),
       "source": .text(finding.source), "values": .array(values), "call": .text(finding.fingerprint),
-      "accept": .text(finding.acceptEntry),
+      "accept": .text(finding.acceptEntry), "cases": .array(cases(showing: finding).map { .text("\($0)") }),
     ])
   }
 

@@ -23,6 +23,9 @@ struct FindingText: Sendable {
 
   private mutating func describe(_ cause: Flaw.Cause) {
     switch cause {
+    case .lockWithoutEnd(let lock) where lock.testsTime:
+      title = "A lease outlasts the wait"
+      advice = "No work is done until the lease ends. Shorten it, or set --lease above its time if that is intended."
     case .lockWithoutEnd:
       title = "A lock has no lease"
       advice =
@@ -56,7 +59,9 @@ struct FindingText: Sendable {
     case .unprocessedDropped:
       advice = "A batch succeeds even if some of its entries fail. Look for them, and send them again."
     case _ where isOfObject:
-      advice = "No transaction spans a table and S3. Pass errors of S3 on, and mark the work as done in the table last."
+      advice =
+        "No transaction spans a table and S3. Pass its errors on. "
+        + "Store an object before the item that names it, and delete it only afterwards."
     default:
       advice =
         "No transaction spans a table and another service. Store what is to be sent together with the change, in an "
@@ -91,6 +96,10 @@ struct FindingText: Sendable {
       advice =
         "An attempt that has timed out can still arrive, also after your next writes. Store a version that only grows, "
         + "and write on the condition that the stored one is lower."
+    } else if kind == .pageNotContinued, run.struck.contains(where: { $0.page?.limit != nil }) {
+      advice =
+        "A page ends at 1 MB, so one with fewer items than its Limit need not be the last. Go on until the answer has "
+        + "no LastEvaluatedKey, or until you have all the items that you want."
     } else if failures.has(.inProgress), kind == .appliedTwice {
       advice =
         "TransactionInProgressException says that an earlier attempt is still running, and it may succeed. Wait, and "

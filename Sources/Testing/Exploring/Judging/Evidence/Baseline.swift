@@ -61,7 +61,7 @@ struct Baseline {
     var notes = leftOut.notes
     let usesMocks = record.attempts.contains { $0.mocked != nil && $0.hasWritten }
     if once.isEmpty, answers[0]?.isEmpty != false, !usesMocks {
-      notes.append("The command leaves no change and no answer to compare, so few mistakes can show.")
+      notes.append("The command leaves no steady value and no answer to compare, so few mistakes can show.")
     }
     if !record.hasSucceeded {
       notes.append("The command fails if it runs a second time, so restarts and second copies show less.")
