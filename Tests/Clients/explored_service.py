@@ -34,11 +34,16 @@ def show(key):
 ROUTES = {route.__name__: route for route in (cart, replace, update, show, explored.new_id, explored.transfer, functools.cache(explored.add))}
 
 
+is_ready = threading.Event()
+
+
 class Handler(BaseHTTPRequestHandler):
     def do_POST(self):
         _, name, *arguments = self.path.split("/")
         if name not in ROUTES:
             return self.send_error(404)
+        if not is_ready.is_set():
+            return self.send_error(503)
         try:
             body = json.dumps(ROUTES[name](*arguments))
         except OSError:
@@ -51,6 +56,10 @@ class Handler(BaseHTTPRequestHandler):
 if __name__ == "__main__":
     with open(sys.argv[2], "a") as starts:
         starts.write("start\n")
+    if "READY_LATE" in os.environ:
+        threading.Timer(0.3, is_ready.set).start()
+    else:
+        is_ready.set()
     if "CREATES_LATE" in os.environ:
         threading.Timer(0.3, explored.create).start()
     else:

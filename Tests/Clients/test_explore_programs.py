@@ -56,6 +56,12 @@ def test_a_killed_service_starts_again_and_gets_the_request_again(serve):
 
 
 @pytest.mark.long
+def test_a_restart_that_is_not_ready_yet_is_not_blamed(serve, monkeypatch):
+    monkeypatch.setenv("READY_LATE", "1")
+    assert serve(["/cart"], "--replay", "request.1,killed@PutItem.1")["verdict"] == "held"
+
+
+@pytest.mark.long
 def test_a_response_that_misses_an_earlier_request_is_wrong(serve):
     report = serve(["/cart", "/show/{{1.id}}"], "--failures", "stale-read", "--before", line("create"))
     assert kinds(report) + kinds(report, "doubts") == ["wrong-answer"]

@@ -107,6 +107,15 @@ struct VerdictTests {
     #expect(UnmetCase(script.record, baseline) == .restartWithoutCalls)
   }
 
+  @Test(arguments: [(2, UnmetCase.timedOut), (8, .stillRetrying)])
+  func anSDKWithManyAttemptsIsNamedAsTheCause(attempts: Int, unmet: UnmetCase) {
+    var script = RunScript("throttled@PutItem.1")
+    script.write("order", ["state": "paid"])
+    script.record.attempts = Array(repeating: script.record.attempts[0], count: attempts)
+    script.record.processes = [CommandResult(end: .timedOut)]
+    #expect(UnmetCase(script.record, baseline) == unmet)
+  }
+
   @Test func aCommandThatFailsBeforeItsFailureIsBroken() {
     var script = RunScript("killed@PutItem.1")
     script.exit(1)

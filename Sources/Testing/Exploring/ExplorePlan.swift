@@ -62,6 +62,8 @@ enum ExploreLimits {
   /// Of one case. Each keeps the versions of the items that it wrote.
   static let attemptsMax = 20_000
   static let versionBytesMax = 64 << 20
+  /// For each call of an SDK. By default boto3 takes 25 s to give up.
+  static let askedAttempts = 2
   /// A client that does not mark its attempts gets through after so many.
   static let failedAttemptsMax = 12
   /// One more than the usual three retries get over. Growing pauses make further ones slow.

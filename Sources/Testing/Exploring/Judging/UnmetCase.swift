@@ -13,6 +13,10 @@ enum UnmetCase: String, Sendable, CaseIterable {
     few seconds, or let --before store one that has expired
     """
   case timedOut = "the command did not end in time, so its data could not be checked"
+  case stillRetrying = """
+    the command's SDK was still retrying when its time ran out. Let it make two attempts, as AWS_MAX_ATTEMPTS does for \
+    current SDKs
+    """
   case copiesApart = """
     the second copy did not get to the same work while the first one waited. Two copies may need the same port or \
     file; explore a server with --service
@@ -97,11 +101,17 @@ enum UnmetCase: String, Sendable, CaseIterable {
   }
 
   private static func ofData(_ run: RunRecord, _ baseline: Baseline) -> UnmetCase? {
-    if run.hasTimedOut { return .timedOut }
+    if run.hasTimedOut { return isStillRetrying(run) ? .stillRetrying : .timedOut }
     guard Counterparts.areWhole(in: run), run.unmocked.isEmpty else { return .notCompared }
     if isUnfinishedTest(run, baseline) { return .unfinishedTest }
     let isChecked = run.checks.last?.end.isSuccess == true
     return ShardJudge(baseline: baseline, run: run).preventsComparison && !isChecked ? .shardLeftToRestart : nil
+  }
+
+  /// Its last call has got more attempts than Gantry asks for, and all were made to fail.
+  private static func isStillRetrying(_ run: RunRecord) -> Bool {
+    guard let last = run.attempts.last, last.failure != nil else { return false }
+    return run.attempts.count { $0.call == last.call } > ExploreLimits.askedAttempts
   }
 
   /// A whole test gets no restart. After an error, only all of its work or none is known to be right.

@@ -12,6 +12,8 @@ actor ExploredService: ExploredProgram {
     var operations: [String]
   }
 
+  private static let unavailableStatus = 503
+
   private let lane: Lane
   private let plan: ServicePlan
   private var server: ServerProcess?
@@ -51,9 +53,17 @@ actor ExploredService: ExploredProgram {
   func run(_ start: WorkStart) async throws -> CommandResult {
     let began = ContinuousClock.now
     let number = start.failures.work.request(of: start.process)
-    let timeout = isRunning ? start.timeout : lane.plan.firstTimeout
+    let isRestart = !isRunning
+    let timeout = isRestart ? lane.plan.firstTimeout : start.timeout
     let server = try await runningServer()
-    let reply = await server.send(try memory.message(for: plan.requests[number - 1]), timeout: timeout)
+    let message = try memory.message(for: plan.requests[number - 1])
+    var reply = await server.send(message, timeout: timeout)
+    let areFailuresOver = start.process >= start.failures.steps.count
+    if isRestart, areFailuresOver, (try? reply.get())?.status == Self.unavailableStatus {
+      // It listens already, but its start is not over before its calls pause.
+      await awaitPause(expecting: .max)
+      reply = await server.send(message, timeout: timeout)
+    }
     let late = lateCalls[number, default: 0]
     // A failure may add any number of calls. And the call that waits may be a late one of the first request.
     await awaitPause(

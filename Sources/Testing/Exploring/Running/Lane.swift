@@ -77,8 +77,7 @@ final class Lane: Sendable {
   /// The environment of the user's program.
   func variables(copy: Int = 0) -> [String: String] {
     let url = endpoint(copy: copy).url
-    // By default boto3 takes 25 s to give up.
-    let added = ["GANTRY_EXPLORE": "1", "AWS_MAX_ATTEMPTS": "2"]
+    let added = ["GANTRY_EXPLORE": "1", "AWS_MAX_ATTEMPTS": "\(ExploreLimits.askedAttempts)"]
     var variables = environment(endpoint: url).merging(added) { own, _ in own }
     variables["GANTRY_DRILL_RUN"] = "1"
     return variables
