@@ -160,6 +160,42 @@ struct LeaseJudgeTests {
     #expect(script.all.map(\.kind) == [.formerHolderWrote] && script.all[0].operation == "DeleteItem")
   }
 
+  @Test(arguments: [1, 5]) mutating func aFormerHolderMakesNoProgress(earlierWrites: Int) {
+    for _ in 1...earlierWrites { script.call(1, Self.unfenced) }
+    script.takeOver()
+    let end = script.now - 0.001
+    script.call(1, Self.unfenced)
+    #expect(!script.history.hasProgress(sentAfter: end))
+    script.call(2, Self.unfenced)
+    #expect(script.history.hasProgress(sentAfter: end))
+  }
+
+  @Test mutating func aWriteOnItsWayShowsNoRecovery() {
+    script.now = 5
+    script.call(1, Self.unfenced, from: 3)
+    #expect(script.history.hasProgress(sentAfter: 2) && !script.history.hasProgress(sentAfter: 4))
+  }
+
+  @Test mutating func renewalsAreNoProgressBesideRefusedWork() {
+    script.call(1, Self.write(if: "attribute_not_exists(busy)"))
+    script.takeOver()
+    for _ in 1...5 {
+      script.call(2, script.lease(2))
+      script.call(2, Self.write(if: "attribute_not_exists(busy)"), .refused)
+    }
+    #expect(!script.history.hasProgress(sentAfter: 1))
+  }
+
+  @Test mutating func aWaiterMakesProgressOnlyWhileTheLeaseIsFree() {
+    script.now = 2
+    script.call(2, Self.unfenced)
+    #expect(!script.history.hasProgress(sentAfter: 1))
+    script.call(1, .delete())
+    script.now = 4
+    script.call(2, Self.unfenced)
+    #expect(script.history.hasProgress(sentAfter: 3))
+  }
+
   @Test mutating func renewalsAreNoProgressBesideSteadyWork() throws {
     func stall() -> ApplicationFinding? { LeaseJudge(script.history).stall(longerThan: 8, until: script.now) }
     for round in 1...2 {

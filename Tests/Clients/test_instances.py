@@ -69,6 +69,25 @@ def test_a_lease_that_outlasts_its_dead_holder_stops_all_progress(tmp_path):
     assert "dead" in states(report)
 
 
+def test_a_late_write_of_the_former_holder_hides_no_stall(tmp_path):
+    step = "{at: 2s, fault: pause, target: holder, until: takeover, duration: 20s}"
+    file = drill_file(tmp_path, step, expect="expect: {stall_ms_max: 13000}")
+    report = drill(tmp_path, file, "--service", work="expiring marked")
+    assert report["verdict"] == "missed" and kinds(report) == ["no-progress"], report["text"]
+
+
+def test_a_pause_of_the_holder_without_a_takeover_proves_nothing(tmp_path):
+    file = drill_file(tmp_path, "{at: 0s, fault: pause, target: holder, duration: 1s}")
+    report = drill(tmp_path, file, "--service", work="long unfenced")
+    assert report["verdict"] == "invalid" and "raise the step's 'duration'" in report["invalid"], report["text"]
+
+
+def test_a_misspelt_lease_table_is_told_once(tmp_path):
+    report = drill(tmp_path, "holder-paused", "--service", "--lease-table", "Lokcs", work="expiring fenced")
+    assert report["verdict"] == "invalid", report["text"]
+    assert report["invalid"].count("'Lokcs'") == 1 and "did you mean 'Locks'?" in report["invalid"]
+
+
 def test_a_fixed_port_is_refused():
     words = [BINARY, "drill", "holder-paused", "--port", "8000", "--", "true"]
     done = subprocess.run(words, capture_output=True, text=True, check=False, timeout=60)

@@ -2,6 +2,7 @@ import Testing
 
 @testable import CallAnalysis
 @testable import Drills
+@testable import Topology
 
 struct InstancePlanTests {
   private func drill(_ step: String, keys: String = "instances: 2") throws -> Drill {
@@ -37,6 +38,23 @@ struct InstancePlanTests {
   func aStepThatCannotWorkIsRefused(step: String, reason: String) {
     let error = #expect(throws: (any Error).self) { try drill(step) }
     #expect(error.map { "\($0)".contains(reason) } == true, "\(String(describing: error))")
+  }
+
+  @Test(arguments: [
+    ("fault: pause, target: holder", true), ("fault: kill, target: holder", true),
+    ("fault: isolate, from: holder", true), ("fault: stop, target: holder, until: takeover", true),
+    ("fault: pause, target: 1", false), ("fault: clock, target: holder, offset: 1m", false),
+  ])
+  func strikingTheHolderNeedsATakeover(step: String, isNeeded: Bool) throws {
+    #expect(try drill("\(step), duration: 1s").instanceFaults.map(\.needsTakeover) == [isNeeded])
+  }
+
+  @Test func anUnknownTargetIsToldAboutInstances() throws {
+    let targets = DrillTargets(try Topology.load("bare"))
+    let slip = try drill("fault: pause, target: holdr, duration: 1s")
+    let error = #expect(throws: (any Error).self) { try targets.check(slip) }
+    let advice = "holder, waiter, and the instances 1 to 2; did you mean 'holder'?"
+    #expect(error.map { "\($0)".contains(advice) } == true, "\(String(describing: error))")
   }
 
   @Test func oneInstanceAndAFixedPortDoNotFit() throws {

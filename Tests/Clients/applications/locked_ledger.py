@@ -3,7 +3,7 @@
     locked_ledger.py create
     locked_ledger.py LOCK WRITE [ROUNDS]
 
-LOCK is one of LOCKS, and WRITE is `unfenced` or `fenced`. Without ROUNDS it is a service.
+LOCK is one of LOCKS, and WRITE is one of WRITES. Without ROUNDS it is a service.
 """
 
 import datetime
@@ -13,7 +13,7 @@ import os
 import sys
 import time
 import uuid
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 import boto3
@@ -106,12 +106,29 @@ def add(is_fenced: bool) -> None:
     passes(db.meta.client.transact_write_items, TransactItems=writes)
 
 
+def add_with_mark() -> None:
+    """The first holder leaves a mark that keeps every later one out."""
+    time.sleep(0.2)
+    passes(
+        ledger.update_item,
+        Key={"id": "balance"},
+        UpdateExpression="SET busy = :me ADD cents :cents",
+        ConditionExpression="attribute_not_exists(busy) OR busy = :me",
+        ExpressionAttributeValues={":me": OWNER, ":cents": 100},
+    )
+
+
+WRITES: dict[str, Callable[[], None]] = {
+    "unfenced": functools.partial(add, is_fenced=False),
+    "fenced": functools.partial(add, is_fenced=True),
+    "marked": add_with_mark,
+}
 LOCKS = {"library": library_locks, "expiring": expiring_leases, "long": functools.partial(expiring_leases, seconds=30)}
 
 
 def work(lock: str, write: str, rounds: str | None = None) -> None:
     for _ in LOCKS[lock](range(int(rounds)) if rounds else itertools.count()):
-        add(is_fenced=write == "fenced")
+        WRITES[write]()
 
 
 if sys.argv[1] == "create":

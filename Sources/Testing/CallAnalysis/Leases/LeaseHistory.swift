@@ -9,7 +9,7 @@ package struct LeaseHistory: Sendable {
     package let wasLost: Bool
   }
 
-  /// So many protected writes show that the work goes on steadily. Fewer may be all that there is to do.
+  /// So many tries of protected writes show that there is steady work. Fewer may be all that there is to do.
   private static let steadyWritesMin = 5
 
   let log: InstanceLog
@@ -43,6 +43,7 @@ package struct LeaseHistory: Sendable {
 
   /// The tables that hold leases.
   package var tables: [String] { Set(terms.map(\.take.table)).sorted() }
+  package var usedTables: [String] { Set(log.accesses.map(\.table)).sorted() }
   /// The judge has not seen every write.
   package var hasGap: Bool { log.hasGap }
   package var hasProtectedWrites: Bool { work.writes.contains(where: \.isProtected) }
@@ -71,11 +72,33 @@ package struct LeaseHistory: Sendable {
   }
 
   /// The successful writes that count as progress. A holder that only renews its lease makes none, unless that is all
-  /// that it ever does.
+  /// that it ever tries. A former holder makes none.
   var progress: [InstanceAccess] {
-    let protected = work.writes.filter { $0.isProtected && $0.entry.hasWritten }.map(\.entry)
-    return protected.count >= Self.steadyWritesMin ? protected : log.accesses.filter(\.hasWritten)
+    let protected = work.writes.filter(\.isProtected)
+    guard protected.count >= Self.steadyWritesMin else { return signsOfLife }
+    return protected.filter { $0.entry.hasWritten && holds(anyOf: $0.claims, at: $0.entry.from) }.map(\.entry)
   }
+
+  /// All successful writes of holders, and those of other instances while nobody has a lease.
+  private var signsOfLife: [InstanceAccess] {
+    let writes = log.accesses.filter(\.hasWritten)
+    var coming = terms.filter { !$0.isUnsure }.sorted { $0.take.from < $1.take.from }[...]
+    var leasedUntil = -Double.infinity
+    return zip(writes, LeasedWork.claims(of: writes, terms)).compactMap { write, claims in
+      while let next = coming.first, next.take.from <= write.from {
+        leasedUntil = max(leasedUntil, coming.removeFirst().end)
+      }
+      let counts = claims.isEmpty ? leasedUntil < write.from : holds(anyOf: claims, at: write.from)
+      return counts ? write : nil
+    }
+  }
+
+  private func holds(anyOf claims: [Int], at seconds: Double) -> Bool {
+    claims.contains { !terms[$0].isLost(at: seconds) }
+  }
+
+  /// A write that was already on its way does not show that the work goes on.
+  package func hasProgress(sentAfter seconds: Double) -> Bool { progress.contains { $0.from > seconds } }
 
   package var lastProgressSeconds: Double? { progress.map(\.to).max() }
 

@@ -77,7 +77,9 @@ struct CommandUnderFaults: Sendable {
       }
       let calls: Int = await course.endpoint.dataCalls
       let calmEnd: ContinuousClock.Instant = .now + Self.calm
-      async let instances = awaitInstances()
+      let timelineEnd: Double = seconds
+      evidence.timelineEndSeconds = timelineEnd
+      async let instances = awaitInstances(from: timelineEnd, atLeastUntil: calmEnd)
       evidence.convergence = try await Convergence.wait(for: course.cluster, ifAskedBy: course.drill, course.notes)
       try await TaskTimer.sleep(until: calmEnd)
       switch try await instances {
@@ -125,9 +127,12 @@ struct CommandUnderFaults: Sendable {
     return nil
   }
 
-  private func awaitInstances() async throws -> InstanceRecovery.Outcome {
+  private func awaitInstances(from start: Double, atLeastUntil calmEnd: ContinuousClock.Instant) async throws
+    -> InstanceRecovery.Outcome
+  {
     guard plan.instances > 1 else { return .recovered }
-    return try await InstanceRecovery(course: course, aim: instanceSteps.aim, origin: origin).wait { runs.hasEnded }
+    let recovery = InstanceRecovery(course: course, aim: instanceSteps.aim, origin: origin)
+    return try await recovery.wait(from: start, atLeastUntil: calmEnd) { runs.hasEnded }
   }
 
   /// A service that hangs keeps running too. So it must call again, and each probe must succeed or exceed its gap.

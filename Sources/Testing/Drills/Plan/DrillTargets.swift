@@ -113,13 +113,16 @@ struct DrillTargets: Sendable {
   }
 
   private func refusal(_ name: String, of key: String, in step: DrillStep, _ drill: Drill) -> SettingsError {
-    let words = DrillTarget.words.filter { key == "target" ? $0 != "others" : true }
+    var words = DrillTarget.words.filter { key == "target" ? $0 != "others" : true }
+    let instances = drill.application.instances
+    if instances > 1 { words += ["holder", "waiter"] }
+    let numbers = instances > 1 ? ", and the instances 1 to \(instances)" : ""
     let hint = NearestName.of(name, among: words + processes + regions).map { "; did you mean '\($0)'?" } ?? ""
     return SettingsError(
       file: drill.source, line: step.line,
       "'\(key)' names '\(name)', which \(cluster) does not have: it has "
         + "\((processes + zones + (regions.count > 1 ? regions : [])).joined(separator: ", ")), and a drill knows "
-        + "\(words.joined(separator: ", "))\(hint)")
+        + "\(words.joined(separator: ", "))\(numbers)\(hint)")
   }
 
   private static let numberMax = 99

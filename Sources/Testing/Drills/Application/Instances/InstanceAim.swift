@@ -1,5 +1,6 @@
 internal import CallAnalysis
 internal import OS
+internal import Settings
 internal import Synchronization
 
 /// Finds the instance that a step strikes, and the moment.
@@ -101,10 +102,22 @@ final class InstanceAim: Sendable {
         let tables = history.tables.joined(separator: " and ")
         throw NoTarget(reason: "the tables \(tables) seem to hold leases; name one with --lease-table")
       }
-      if !history.tables.isEmpty, let found = try await find(history) { return found }
-      guard .now < deadline else { throw NoTarget(reason: history.tables.isEmpty ? plan.noLease : failure) }
+      if history.tables.isEmpty {
+        let isMisspelt = await hasLeaseUnderSimilarName()
+        guard .now < deadline, !isMisspelt else { throw NoTarget(reason: plan.noLease(in: history)) }
+      } else {
+        if let found = try await find(history) { return found }
+        guard .now < deadline else { throw NoTarget(reason: failure) }
+      }
       try await TaskTimer.sleep(for: Self.leaseLookInterval)
     }
+  }
+
+  /// An unused table may still come into use. Only a lease in a table of nearly that name ends the wait for it.
+  private func hasLeaseUnderSimilarName() async -> Bool {
+    guard let named = plan.leaseTable else { return false }
+    let proven = await endpoint.leases(in: nil, since: origin).tables
+    return !proven.contains(named) && NearestName.of(named, among: proven) != nil
   }
 
   private func catchWrite(until deadline: ContinuousClock.Instant) async throws -> Choice? {
@@ -140,8 +153,12 @@ final class InstanceAim: Sendable {
 
 extension ApplicationPlan {
   /// Why no lease is known.
-  var noLease: String {
-    leaseTable.map { "no instance wrote to the table \($0), which is named as that of the leases" }
-      ?? "the calls show no lease that instances compete for; if there is one, name its table with --lease-table"
+  func noLease(in history: LeaseHistory) -> String {
+    guard let leaseTable else {
+      return "the calls show no lease that instances compete for; if there is one, name its table with --lease-table"
+    }
+    let others = history.usedTables.filter { $0 != leaseTable }
+    let hint = NearestName.of(leaseTable, among: others).map { "; did you mean '\($0)'?" } ?? ""
+    return "no instance wrote to the lease table '\(leaseTable)'\(hint)"
   }
 }

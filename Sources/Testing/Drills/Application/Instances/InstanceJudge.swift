@@ -22,8 +22,21 @@ struct InstanceJudge {
   }
 
   var gaps: [String] {
-    if history.tables.isEmpty { return plan.leaseTable == nil ? [] : [plan.noLease] }
-    return history.hasGap ? ["the leases were not fully judged: there were too many writes, or unreadable ones"] : []
+    if history.tables.isEmpty {
+      let reason = plan.noLease(in: history)
+      let isToldByStep = evidence.faults.contains { $0.band.gap == reason }
+      return plan.leaseTable == nil || isToldByStep ? [] : [reason]
+    }
+    guard history.hasGap else { return evidence.faults.compactMap(missingTakeover) }
+    return ["the leases were not fully judged: there were too many writes, or unreadable ones"]
+  }
+
+  /// A kill without a duration lasts to the end, so its step cannot know whether a takeover follows.
+  private func missingTakeover(after fault: FaultEvidence) -> String? {
+    guard let action = fault.action as? InstanceFault, let instance = action.instance else { return nil }
+    guard action.effect == .kill, action.needsTakeover, fault.band.gap == nil else { return nil }
+    guard history.takeover(from: instance, holdingAt: fault.band.fromSeconds) == nil else { return nil }
+    return "'\(fault.band.text)' was followed by no takeover; to wait longer, add 'until: takeover' and a 'duration'"
   }
 
   var remark: String? {
@@ -36,10 +49,15 @@ struct InstanceJudge {
     guard let limit = plan.stallLimitSeconds(history) else { return nil }
     var row = VerdictRow(
       expected: "stall_ms_max: \(Decimals.fixed(limit * 1_000, 0))", meaning: "The longest time without progress.",
-      evidence: history.hasGap ? "some writes are missing from the record" : "no write succeeded")
+      evidence: history.hasGap ? "some writes are missing from the record" : "no write counted as progress")
     func length(_ stall: ClosedRange<Double>) -> Double { stall.upperBound - stall.lowerBound }
     let stalls = history.stalls(until: evidence.seconds)
     guard !history.hasGap, let longest = stalls.max(by: { length($0) < length($1) }) else { return row }
+    let hasRecovered = evidence.timelineEndSeconds.map { history.hasProgress(sentAfter: $0) } ?? true
+    guard hasRecovered || length(longest) > limit else {
+      row.evidence = "the drill ended before any progress after the last step"
+      return row
+    }
     let isOpen = longest == stalls.last
     row.isHeld = length(longest) <= limit
     row.measured = "\(Decimals.fixed(length(longest) * 1_000, 0)) ms"

@@ -19,9 +19,13 @@ struct InstanceRecovery {
 
   private var seconds: Double { Clocks.seconds(.now - origin) }
 
-  /// - Parameter isOver: the command has ended.
-  func wait(isOver: () -> Bool) async throws -> Outcome {
-    let start = seconds
+  /// - Parameters:
+  ///   - start: when the last step ended.
+  ///   - calmEnd: it looks at least until then, because later calls can show that a renewal was no progress.
+  ///   - isOver: the command has ended.
+  func wait(from start: Double, atLeastUntil calmEnd: ContinuousClock.Instant, isOver: () -> Bool) async throws
+    -> Outcome
+  {
     let struck = course.faults.faults.compactMap { ($0.action as? InstanceFault)?.instance }
     var silent: [Int: Int] = [:]
     for number in struck where !course.instances[number - 1].running.isDown {
@@ -33,11 +37,11 @@ struct InstanceRecovery {
       }
       let history = await aim.leases
       let limit = course.drill.application.stallLimitSeconds(history)
-      if let limit, !history.hasGap, let last = history.lastProgressSeconds, last < start {
+      if let limit, !history.hasGap, let last = history.lastProgressSeconds, !history.hasProgress(sentAfter: start) {
         if seconds - last > limit { return .stalled }
       } else if let number = silent.keys.min() {
         if seconds - start > Self.silenceSecondsMax { return .silent(instance: number) }
-      } else {
+      } else if .now >= calmEnd {
         break
       }
       try await TaskTimer.sleep(for: InstanceAim.leaseLookInterval)

@@ -26,6 +26,9 @@ final class InstanceSteps: Sendable {
   private static let lastCalls = Duration.milliseconds(500)
   /// A signature has whole seconds, and takes some time to arrive.
   private static let clockToleranceSeconds = 2
+  private static let noTakeover =
+    "no other instance took the lease; raise the step's 'duration' above the lease's length, "
+    + "or aim at an instance's number if you mean a short hiccup"
 
   let aim: InstanceAim
   private let course: ApplicationCourse
@@ -99,8 +102,8 @@ final class InstanceSteps: Sendable {
     guard fault.target == .holder else { return proof }
     if let time = await aim.leases.takeover(from: choice.instance, holdingAt: began) {
       proof.facts.append("another instance took the lease after \(Decimals.fixed(time - began, 1)) s")
-    } else if fault.endsAtTakeover {
-      proof.gap = proof.gap ?? "no other instance took the lease; if the lease is longer, raise the step's 'duration'"
+    } else if fault.needsTakeover, duration != nil {
+      proof.gap = proof.gap ?? Self.noTakeover
     } else {
       proof.facts.append("no other instance took the lease meanwhile")
     }

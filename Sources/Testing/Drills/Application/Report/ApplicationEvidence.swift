@@ -14,6 +14,8 @@ struct ApplicationEvidence: Sendable {
   var faults: [FaultEvidence] = []
   /// Nil unless several instances ran.
   var leases: LeaseHistory?
+  /// Nil if there is no timeline, or it did not run to its end.
+  var timelineEndSeconds: Double?
   /// What happened to processes without a step that did it.
   var surprises: [String] = []
   /// Why the timeline did not run to its end.

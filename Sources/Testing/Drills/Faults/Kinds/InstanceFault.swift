@@ -62,6 +62,14 @@ struct InstanceFault: DrillFault {
   var shiftsClock: Bool { if case .clock = effect { true } else { false } }
   var endsProcesses: Bool { [.kill, .stop, .restart].contains(effect) }
 
+  /// Whether the step proves nothing unless another instance takes the lease.
+  var needsTakeover: Bool {
+    switch effect {
+    case .pause, .cut, .kill: target == .holder
+    case .stop, .restart, .clock: endsAtTakeover
+    }
+  }
+
   static func read(_ step: SettingsSection) throws(SettingsError) -> Self {
     fatalError("A fault of an instance is made from a fault of the cluster.")
   }
