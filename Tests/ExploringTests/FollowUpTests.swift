@@ -113,6 +113,22 @@ struct FollowUpTests {
     #expect(script.verdicts(RunScript.baseline(repeats: true, work)) == ["write-given-up"])
   }
 
+  @Test(arguments: [(true, "maybe write-given-up"), (false, "write-given-up")])
+  func theNextRunMayFinishACommit(finishes: Bool, verdict: String) {
+    func commit(_ script: inout RunScript) {
+      for place in ["draft", "final"] { script.write("commit \(script.record.processes.count)", ["path": place]) }
+    }
+    var script = RunScript("throttled@PutItem.2")
+    commit(&script)
+    script.exit(0)
+    script.followUp { later in
+      if finishes { later.write("commit 0", ["path": "final"]) }
+      commit(&later)
+      later.exit(0)
+    }
+    #expect(script.verdicts(RunScript.baseline(repeats: true, commit)) == [verdict])
+  }
+
   @Test func allCasesThatLeaveOneLockAreOneFindingAndLostDataComesFirst() {
     let baseline = RunScript.baseline(repeats: true, Self.report)
     var report = ExploreReport(plan: ExplorePlan(command: ["job"]))

@@ -48,7 +48,21 @@ struct SuccessJudge {
     if kind == .writeGivenUp, fillsCache(cause, all) {
       return Flaw(kind, isProven: false, "The command did not store an item that expires. A cache may do that.", all)
     }
+    if kind == .writeGivenUp, isMendedByNextRun(all) {
+      return Flaw(kind, isProven: false, "The command left an item unfinished, and its next run finished it.", all)
+    }
     return Flaw(kind, "The command exited with 0 all the same.", all)
+  }
+
+  /// The follow-up has done work of its own, and has also repaired items that a second run usually leaves alone.
+  private func isMendedByNextRun(_ all: [Deviation]) -> Bool {
+    guard !baseline.isIdempotent, !run.followUps.isEmpty, all.allSatisfy({ $0.measure.form != .item }) else {
+      return false
+    }
+    let families = Set(all.map(\.measure.family))
+    let secondRun = RunRecord(attempts: baseline.record.attempts(of: 1))
+    let remaining = baseline.deviations(of: run.continued, from: baseline.twice).map(\.measure.family)
+    return families.isDisjoint(with: remaining) && families.allSatisfy { baseline.writes(of: $0, in: secondRun) == 0 }
   }
 
   /// The call asks for the item, so the answer to its retry shows the first attempt's work.
