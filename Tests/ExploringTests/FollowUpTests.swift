@@ -144,7 +144,7 @@ struct FollowUpTests {
       for finding in CaseFindings(baseline: baseline, run: script.record, plan: report.plan).all { report.add(finding) }
     }
     report.add(ExploreFinding(Flaw(.lostUpdate, ""), in: script.record, baseline, report.plan))
-    #expect(report.proven.map(\.text.title) == [FindingKind.lostUpdate.title, "A lock has no lease"])
+    #expect(report.proven.map(\.text.title) == [FindingKind.lostUpdate.title, "A lease outlasts the wait"])
   }
 
   @Test(arguments: [(86_400, "write-given-up"), (0, "maybe write-given-up")])

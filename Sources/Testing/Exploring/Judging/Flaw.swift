@@ -11,6 +11,7 @@ struct Flaw {
     case unusableData(lastCall: String)
     case brokenLink(Measure)
     case unreadChildShard
+    case errorForStoredWork
     case leftover
   }
 

@@ -29,7 +29,9 @@ struct RaceJudge {
     guard run.failures.has(.interleaved), baseline.record.hasSucceeded, !run.changes.isEmpty else { return nil }
     let fits = [baseline.once, baseline.twice].map { baseline.deviations(of: run, from: $0).isEmpty }
     guard fits == [false, true] else { return nil }
-    return Flaw(.crashed, "One copy reported an error, although its work is stored and no answer was lost.")
+    var flaw = Flaw(.crashed, "One copy reported an error, although its work is stored and no answer was lost.")
+    flaw.cause = .errorForStoredWork
+    return flaw
   }
 
   /// A copy may report a conflict. It should then leave all of its work, or none.

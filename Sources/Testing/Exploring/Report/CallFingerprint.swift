@@ -30,6 +30,7 @@ struct CallFingerprint {
     case .unusableData(let lastCall): return Self.digest(["unusable", lastCall])
     case .brokenLink(let place): return Self.digest(["link", place.family.table, place.attribute])
     case .unreadChildShard: return Self.digest(["child"] + (site.call?.tables ?? []).map(baseline.mask.masked))
+    case .errorForStoredWork: return Self.digest(["stored"] + site.run.failures.work.words)
     case .leftover, nil:
       let isBrokenOff = [.halfDone, .dataDestroyed].contains(site.flaw.kind) && !site.flaw.deviations.isEmpty
       return isBrokenOff ? Self.digest(damagedPlaces(at: site)) : nil

@@ -36,6 +36,9 @@ struct FindingText: Sendable {
       title = FindingKind.formerHolderWrote.title
       advice = FindingKind.formerHolderWrote.advice
     case .unusableData: title = "The data is left unusable"
+    case .errorForStoredWork:
+      title = "An error was reported for work that is stored"
+      advice = "A caller that believes the error does the work again. Once it is stored, let no later check fail it."
     case .leftover:
       title = "Something was left behind"
       advice = "That is harmless if nothing reads it. Let a later run, a time to live or a lifecycle rule remove it."
