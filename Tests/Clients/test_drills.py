@@ -167,7 +167,7 @@ def test_an_encoded_request_is_served_and_judged(data: str, coding: str) -> None
     line = f"{shlex.join(rule)} && {shlex.join([*COUNTER, 'packed', coding])}"
     _, report, said = drill("--observe", "--data", data, "--", "sh", "-c", line)
     assert "failure" not in report["runs"][0], said
-    assert "repeated-write" in {found["kind"] for found in report["application"]["findings"]}, said
+    assert "applied-twice" in {found["kind"] for found in report["application"]["findings"]}, said
 
 
 def test_a_node_that_is_added_again_is_named(data: str, tmp_path: Path) -> None:
