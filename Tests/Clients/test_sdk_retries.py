@@ -26,7 +26,7 @@ def test_a_correct_program_holds(name, variables):
 
 
 @pytest.mark.parametrize(
-    ("name", "job", "kind"), [("lost-answers", "count", "repeated-write"), ("throttling", "hammer", "retry-without-backoff")]
+    ("name", "job", "kind"), [("lost-answers", "count", "applied-twice"), ("throttling", "hammer", "retry-without-backoff")]
 )
 def test_a_wrong_program_is_found(name, job, kind):
     status, report, said = around(name, job)
