@@ -171,8 +171,14 @@ struct FollowUpTests {
     var report = ExploreReport(plan: ExplorePlan(command: ["job"]))
     report.add(CaseFindings(baseline: early, run: work("lost-answer@PutItem.1", size: 399), plan: report.plan).all[0])
     #expect(report.proven.count == 1)
+    let found = report.proven[0]
+    report.cases = [UnmetCase?.none, .restartFailed].map {
+      ListedCase(failures: found.failures, result: .found, unmet: $0, findings: [found.identity])
+    }
     report.describe([Baseline([400, 400, 401].map { work("none", size: $0) })], notes: [])
     #expect(report.proven.isEmpty)
+    #expect(report.cases.map(\.result) == [.doubt, .notJudged])
+    #expect(!report.hasHeld)
   }
 
   @Test(arguments: [(false, "lost-update"), (true, "maybe wrong-result")])

@@ -129,7 +129,8 @@ package struct ExploreReport: Sendable {
       guard baseline?.unsteady.isSuperset(of: finding.chanceValues) == true else { continue }
       findings[place].doubt(because: "That value also differs between runs without failures.")
       for listed in cases.indices where cases[listed].findings.remove(finding.identity) != nil {
-        if cases[listed].findings.isEmpty { cases[listed].result = .doubt }
+        guard cases[listed].findings.isEmpty else { continue }
+        cases[listed].result = cases[listed].unmet == nil ? .doubt : .notJudged
       }
     }
   }
