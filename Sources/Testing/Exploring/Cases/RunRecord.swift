@@ -143,6 +143,9 @@ struct RunRecord: Sendable {
   var hasDeliveries: Bool { lastDelivery != nil }
   var struck: [Attempt] { attempts.filter { $0.failure != nil && !$0.isRetry } }
   var changes: [VersionChange] { attempts.flatMap(\.changes) }
+  var hasReadOldData: Bool { struck.contains { $0.failure == .staleRead } }
+  /// A worker that polls may leave what it has not seen to its next run.
+  var hasReadOldRange: Bool { struck.contains { $0.failure == .staleRead && $0.items.isEmpty } }
   /// Negative if it has deleted more than it has created.
   var addedItems: Int { changes.count { $0.old == nil } - changes.count { $0.new == nil } }
 

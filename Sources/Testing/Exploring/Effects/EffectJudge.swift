@@ -71,11 +71,10 @@ struct EffectJudge {
     }
     let kind: FindingKind =
       !run.hasSucceeded ? .halfDone : run.failures.has(.partialBatch) ? .unprocessedDropped : .writeGivenUp
-    // A worker that polls may leave what it has not seen to its next run.
-    let mayPoll = run.struck.contains { $0.failure == .staleRead && $0.items.isEmpty }
     let start =
       found.count < usual.count ? sentence(attempt, found, usual) : "A usual effect of \(attempt.label) is missing."
-    return Flaw(kind, isProven: !mayPoll, start + " The tables hold nothing that would send the rest.").about(attempt)
+    return Flaw(kind, isProven: !run.hasReadOldRange, start + " The tables hold nothing that would send the rest.")
+      .about(attempt)
   }
 
   private func sentence(_ attempt: Attempt, _ found: Tally, _ usual: Tally) -> String {

@@ -121,10 +121,8 @@ struct AnswerJudge {
   private func reportsOldData(_ process: Int) -> Bool {
     let result = run.processes[process]
     let isOwnFault = languageError(in: result) != nil || result.status ?? 0 >= 500
-    return hasReadOldData && !isOwnFault && !baseline.record.attempts(of: process).contains(where: \.hasWritten)
+    return run.hasReadOldData && !isOwnFault && !baseline.record.attempts(of: process).contains(where: \.hasWritten)
   }
-
-  private var hasReadOldData: Bool { run.struck.contains { $0.failure == .staleRead } }
 
   private func languageError(in result: CommandResult) -> Flaw? {
     guard let error = LanguageError(in: result.output, usual: baseline.record.output) else { return nil }
@@ -160,7 +158,7 @@ struct AnswerJudge {
   private func changedAnswer(after cause: Attempt, _ changes: AnswerChanges) -> Flaw? {
     if cause.isAnswered {
       let detail = "All calls succeeded, but the answer is not the usual one."
-      if hasReadOldData { return Flaw(.wrongAnswer, isProven: false, detail + Self.oldAnswerExcuse) }
+      if run.hasReadOldData { return Flaw(.wrongAnswer, isProven: false, detail + Self.oldAnswerExcuse) }
       return Flaw(.wrongAnswer, isProven: changes.hasLostWords || changes.extraAttempts <= 0, detail)
     }
     let successes = [run, baseline.record].map { run in

@@ -15,7 +15,8 @@ struct KeptValueJudge {
     guard run.processes.last?.end.isSuccess == true, !run.failures.hasTwoCopies else { return nil }
     let usual = baseline.references.map { replaced(in: $0.firstProcess) }
     let always = usual.dropFirst().reduce(usual[0]) { $0.intersection($1) }
-    let kept = always.subtracting(replaced(in: run)).filter { lacksWrite(of: $0.family) }
+    // A write can leave a time as it was, if both fall into one second. So the write itself must be missing.
+    let kept = always.subtracting(replaced(in: run)).filter { baseline.lacksWrite(of: $0.family, in: run) }
     let data = kept.filter { abs(baseline.mask.times[$0] ?? .infinity) > Self.stampSecondsMax }
     guard let place = (data.isEmpty ? kept : data).min(by: { $0.attribute < $1.attribute }) else { return nil }
     let excuse = data.isEmpty ? " That is right if the time is only a note." : ""
@@ -34,10 +35,5 @@ struct KeptValueJudge {
     return Set(places).subtracting(mask.versions).filter { place in
       !baseline.locks.contains { $0.isTakenAgain && $0.contains(place) }
     }
-  }
-
-  /// A write can leave a time as it was, if both fall into one second. So the write itself must be missing.
-  private func lacksWrite(of family: Measure.Family) -> Bool {
-    baseline.writes(of: family, in: run) < baseline.writes(of: family, in: baseline.record.firstProcess)
   }
 }

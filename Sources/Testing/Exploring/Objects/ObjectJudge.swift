@@ -74,7 +74,7 @@ struct ObjectJudge {
   private func isLoss(_ deviation: Deviation) -> Bool {
     let family = deviation.measure.family
     guard deviation.measure.form == .item else {
-      return baseline.writes(of: family, in: run) < baseline.writes(of: family, in: baseline.record.firstProcess)
+      return baseline.lacksWrite(of: family, in: run)
     }
     guard deviation.expected < 0 else { return deviation.found < deviation.expected }
     // An object that another has replaced only takes up space.
@@ -93,10 +93,8 @@ struct ObjectJudge {
     let what =
       deviation.measure.form != .item
       ? "an object lacks its last change" : deviation.expected < 0 ? "an object is not deleted" : "an object is missing"
-    // A worker that polls may leave what it has not seen to its next run.
-    let mayPoll = whole.struck.contains { $0.failure == .staleRead && $0.items.isEmpty }
     let detail = "The tables show the work as done, but \(what)."
-    return about(family, Flaw(run.hasSucceeded ? .writeGivenUp : .halfDone, isProven: !mayPoll, detail))
+    return about(family, Flaw(run.hasSucceeded ? .writeGivenUp : .halfDone, isProven: !whole.hasReadOldRange, detail))
   }
 
   /// Blames the last call that changed such an object, in this run or else in the usual one.

@@ -81,7 +81,7 @@ struct ObjectCall {
     case "DELETE": action = .deletes
     default: return nil
     }
-    names = isOfUpload && query["uploads"] != nil || query["partNumber"] != nil ? [] : [path]
+    names = query["uploads"] != nil || query["partNumber"] != nil ? [] : [path]
   }
 
   /// In a path, `+` is no space.

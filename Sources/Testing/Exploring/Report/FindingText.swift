@@ -107,7 +107,7 @@ struct FindingText: Sendable {
       advice =
         "TransactionInProgressException says that an earlier attempt is still running, and it may succeed. Wait, and "
         + "send the transaction again with the same ClientRequestToken."
-    } else if run.struck.contains(where: { $0.failure == .staleRead }), [.wrongResult, .wrongAnswer].contains(kind) {
+    } else if run.hasReadOldData, [.wrongResult, .wrongAnswer].contains(kind) {
       title = kind == .wrongAnswer ? "An old read led to an old answer" : "An old read led to other data"
       advice = "Use ConsistentRead where a read must show the last write. No read of a global index can."
     } else if kind == .wrongResult, run.struck.last?.kind == .write {

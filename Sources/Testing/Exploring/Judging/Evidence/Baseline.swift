@@ -54,6 +54,10 @@ struct Baseline {
     run.attempts.count { $0.hasWritten && $0.items.contains { mask.family(of: $0) == family } }
   }
 
+  func lacksWrite(of family: Measure.Family, in run: RunRecord) -> Bool {
+    writes(of: family, in: run) < writes(of: family, in: record.firstProcess)
+  }
+
   var leftOut: LeftOut { LeftOut(self) }
 
   /// What a verdict against this baseline does not cover.
